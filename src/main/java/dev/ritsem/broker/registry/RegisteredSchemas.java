@@ -9,6 +9,7 @@ import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.ValidatedBatches;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,15 @@ public final class RegisteredSchemas implements TopicSchemas {
   /** When each schema was last looked up. */
   private final Map<Use, Long> known = new ConcurrentHashMap<>();
 
-  private record Use(Payloads payloads, NamedSchema schema) {}
+  private record Use(Payloads payloads, NamedSchema schema) implements Comparable<Use> {
+    private static final Comparator<Use> ORDER =
+        Comparator.comparing(Use::payloads).thenComparing(Use::schema);
+
+    @Override
+    public int compareTo(Use other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   /**
    * @param schemasBytesMax what all schemas in the registry may take

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.Limiter;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +38,15 @@ public final class ResponseTurns {
   /**
    * @param group empty unless the request is for the offsets of one group, which consumers wait for
    */
-  private record Queue(String account, String group) {}
+  private record Queue(String account, String group) implements Comparable<Queue> {
+    private static final Comparator<Queue> ORDER =
+        Comparator.comparing(Queue::account).thenComparing(Queue::group);
+
+    @Override
+    public int compareTo(Queue other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   private ResponseTurns() {}
 

@@ -1,5 +1,7 @@
 package dev.ritsem.wire.calls;
 
+import java.util.Comparator;
+
 /** What a client uses at one broker, in all since its connections were opened. */
 public record ClientUsage(Client client, long connections, long requests, long in, long out) {
 
@@ -10,7 +12,19 @@ public record ClientUsage(Client client, long connections, long requests, long i
    * @param id empty if it has none
    * @param software the name of its library; empty if unknown
    */
-  public record Client(String user, String id, String address, String software) {}
+  public record Client(String user, String id, String address, String software)
+      implements Comparable<Client> {
+    private static final Comparator<Client> ORDER =
+        Comparator.comparing(Client::user)
+            .thenComparing(Client::id)
+            .thenComparing(Client::address)
+            .thenComparing(Client::software);
+
+    @Override
+    public int compareTo(Client other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   /** The sum for the same client. */
   public ClientUsage plus(ClientUsage more) {

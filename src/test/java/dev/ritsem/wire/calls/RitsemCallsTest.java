@@ -2,6 +2,7 @@ package dev.ritsem.wire.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
@@ -15,9 +16,11 @@ import dev.ritsem.wire.calls.MeasuredLoads.Traffic;
 import dev.ritsem.wire.calls.RitsemCalls.Empty;
 import dev.ritsem.wire.routing.PayerTag;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -76,6 +79,20 @@ class RitsemCallsTest {
 
     assertThatThrownBy(() -> RitsemCalls.DESCRIBE_CLIENTS.result(response))
         .hasMessage("busy for User:ada");
+  }
+
+  @Test
+  void clientsWithEqualHashesAreToldApartQuickly() {
+    List<ClientConnection> connections =
+        IntStream.range(1 << 16, 1 << 17)
+            .mapToObj(i -> Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"))
+            .map(id -> new ClientConnection("User:ada", id, "10.0.0.1", "", 1, 1, 1))
+            .toList();
+
+    assertThat(
+            assertTimeoutPreemptively(
+                Duration.ofSeconds(10), () -> ClientConnection.usageOf(connections)))
+        .hasSameSizeAs(connections);
   }
 
   @Test

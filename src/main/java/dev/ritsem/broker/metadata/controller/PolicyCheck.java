@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A valid change that the operator's {@link Policies} may refuse. */
+/**
+ * A valid change that the operator's {@link Policies} may refuse. Checks are ordered by name only,
+ * so that hash tables stay fast if a client chooses names with equal hashes.
+ */
 public sealed interface PolicyCheck {
   /**
    * A new topic.
@@ -21,7 +24,12 @@ public sealed interface PolicyCheck {
       int replicationFactor,
       List<List<Integer>> assignments,
       Map<String, String> configs)
-      implements PolicyCheck {}
+      implements PolicyCheck, Comparable<NewTopicCheck> {
+    @Override
+    public int compareTo(NewTopicCheck other) {
+      return name.compareTo(other.name);
+    }
+  }
 
   /**
    * New configs of a resource.
@@ -30,7 +38,12 @@ public sealed interface PolicyCheck {
    * @param changed the new values; null for configs that are reset
    */
   record ConfigCheck(Resource resource, String name, Map<String, @Nullable String> changed)
-      implements PolicyCheck {
+      implements PolicyCheck, Comparable<ConfigCheck> {
+    @Override
+    public int compareTo(ConfigCheck other) {
+      return name.compareTo(other.name);
+    }
+
     /** The configs among the named ones that differ; all of a broker, as in Kafka. */
     public static ConfigCheck of(
         Resource resource,

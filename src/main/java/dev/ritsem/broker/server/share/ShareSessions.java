@@ -42,7 +42,15 @@ public final class ShareSessions {
   /** Sessions that ended with their connection, or lost their memory or their place. */
   private final LongAdder evictions = new LongAdder();
 
-  private record Member(String groupId, String memberId) {}
+  private record Member(String groupId, String memberId) implements Comparable<Member> {
+    private static final Comparator<Member> ORDER =
+        Comparator.comparing(Member::groupId).thenComparing(Member::memberId);
+
+    @Override
+    public int compareTo(Member other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   /**
    * @param sizeMax maximum number of sessions

@@ -60,7 +60,15 @@ public record ClientTraffic(
     }
   }
 
-  private record Name(String user, String clientId) {}
+  private record Name(String user, String clientId) implements Comparable<Name> {
+    private static final Comparator<Name> ORDER =
+        Comparator.comparing(Name::user).thenComparing(Name::clientId);
+
+    @Override
+    public int compareTo(Name other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   /** A client at one broker, now and before. */
   private record Change(int node, ClientUsage now, ClientUsage before) {

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.client.internal.diagnostics.NextRecord.Kind;
@@ -57,7 +58,19 @@ final class NextRecordReader {
    *
    * @param committedOnly whether its members get only committed records
    */
-  record Position(TopicPartition partition, long offset, boolean committedOnly) {}
+  record Position(TopicPartition partition, long offset, boolean committedOnly)
+      implements Comparable<Position> {
+    private static final Comparator<Position> ORDER =
+        Comparator.comparing((Position position) -> position.partition().topic())
+            .thenComparingInt(position -> position.partition().partition())
+            .thenComparingLong(Position::offset)
+            .thenComparing(Position::committedOnly);
+
+    @Override
+    public int compareTo(Position other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   private record Known(NextRecord unread, long nanos) {
     boolean isFresh(long end, long now) {
@@ -113,7 +126,7 @@ final class NextRecordReader {
         .thenApply(
             found -> {
               found.forEach((position, unread) -> kept.put(position, new Known(unread, now)));
-              known = Map.copyOf(kept);
+              known = HashedCopy.of(kept);
               Map<Position, NextRecord> valid = new HashMap<>();
               positions.forEach(
                   (position, end) -> {

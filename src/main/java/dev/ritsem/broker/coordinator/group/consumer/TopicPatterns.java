@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,7 +59,15 @@ public final class TopicPatterns implements TopicMatcher {
 
   private @Nullable TopicsImage recentTopics;
 
-  private record Sender(String groupId, String memberId) {}
+  private record Sender(String groupId, String memberId) implements Comparable<Sender> {
+    private static final Comparator<Sender> ORDER =
+        Comparator.comparing(Sender::groupId).thenComparing(Sender::memberId);
+
+    @Override
+    public int compareTo(Sender other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   /**
    * @param images the newest metadata image

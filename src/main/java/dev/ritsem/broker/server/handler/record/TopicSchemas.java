@@ -5,6 +5,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.record.NamedSchema;
 import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.ValidatedBatches;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +15,18 @@ import org.jspecify.annotations.Nullable;
 /** The schemas that records of topics may have. Thread-safe; does not block. */
 public interface TopicSchemas {
   /** The keys or the values of a topic, and the subjects that have their schemas. */
-  record Payloads(String topic, boolean areKeys, Subjects subjects) {}
+  record Payloads(String topic, boolean areKeys, Subjects subjects)
+      implements Comparable<Payloads> {
+    private static final Comparator<Payloads> ORDER =
+        Comparator.comparing(Payloads::topic)
+            .thenComparing(Payloads::areKeys)
+            .thenComparing(Payloads::subjects);
+
+    @Override
+    public int compareTo(Payloads other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   /**
    * What is wrong with a schema; empty if it may be used; null if it has to be looked up.

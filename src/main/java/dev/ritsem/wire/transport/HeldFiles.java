@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 public final class HeldFiles {
   /** Descriptors are short if less than this part is free. */
-  private static final int FREE_PART = 4;
+  private static final int FREE_PART = 8;
 
   /** The part of the descriptors that slices may then hold. */
   private static final int HELD_PART = 8;

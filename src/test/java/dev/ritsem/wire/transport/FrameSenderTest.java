@@ -71,7 +71,7 @@ class FrameSenderTest {
     assertThat(wide.isEvicted).as("while its files are open anyway").isFalse();
     wide.read();
 
-    openFiles = FILES_MAX - 300;
+    openFiles = FILES_MAX - 150;
     for (int i = 0; i < 400; i++) {
       new Client("alice").fetch(1, 9_000);
     }

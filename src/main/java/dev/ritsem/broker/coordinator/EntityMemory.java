@@ -14,7 +14,7 @@ import java.util.function.Function;
  * threads do not get the same room while it is built.
  */
 final class EntityMemory {
-  /** What the runtime holds for an entity, with its timers. */
+  /** What the runtime holds for every entity. */
   private static final int RUNTIME_BYTES = 600;
 
   private final MemoryBudget budget;

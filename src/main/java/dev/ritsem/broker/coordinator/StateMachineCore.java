@@ -225,9 +225,17 @@ final class StateMachineCore<
         || memory.hasRoomBriefly(client.account(), savepointBytes);
   }
 
-  /** Removed state stays charged until that is settled, because a rollback brings it back. */
+  /**
+   * Removed state stays charged until that is settled, because a rollback brings it back. Timers
+   * are charged by themselves, because they can outlive the state that they were set for.
+   */
   private void charge() {
-    memory.resize(machine.heapBytes() + savepointBytes + openTransactions * TRANSACTION_BYTES);
+    memory.resize(
+        machine.heapBytes() + timerBytes() + savepointBytes + openTransactions * TRANSACTION_BYTES);
+  }
+
+  long timerBytes() {
+    return timers.heapBytes();
   }
 
   /** Charges the transactions that it waits for: they stay even if their events are deleted. */

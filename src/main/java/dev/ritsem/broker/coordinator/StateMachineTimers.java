@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator;
 
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Shrinking;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,12 +15,16 @@ final class StateMachineTimers {
   /** The deadline of no timer. */
   static final long NEVER = Long.MAX_VALUE;
 
+  /** A deadline and its entry in the map, without the name. */
+  private static final int TIMER_BYTES = 72;
+
   private final Map<String, Deadline> deadlines = Shrinking.map();
 
   /** Lower bound of all deadlines; may be too early after a timer was postponed or cancelled. */
   private long boundMs = NEVER;
 
   private long scheduled;
+  private long heapBytes;
 
   /**
    * @param order timers that are due at the same time run in this order
@@ -31,6 +36,9 @@ final class StateMachineTimers {
     // The map keeps its first copy of the name, which may be long.
     deadlines.put(timer, new Deadline(known == null ? timer : known.timer(), atMs, scheduled++));
     boundMs = Math.min(boundMs, atMs);
+    if (known == null) {
+      heapBytes += bytesOf(timer);
+    }
   }
 
   boolean isSet(String timer) {
@@ -38,11 +46,22 @@ final class StateMachineTimers {
   }
 
   void cancel(String timer) {
-    deadlines.remove(timer);
+    if (deadlines.remove(timer) != null) {
+      heapBytes -= bytesOf(timer);
+    }
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  private static long bytesOf(String timer) {
+    return TIMER_BYTES + HeapSize.of(timer);
   }
 
   void clear() {
     deadlines.clear();
+    heapBytes = 0;
     boundMs = NEVER;
   }
 

@@ -87,6 +87,9 @@ public final class StateMachineDriver<
   /** Sends a request to the state machine, and commits its events unless appends are held. */
   public void tell(Q request) {
     core.handle(request);
+    if (memory.used() < core.machine().heapBytes() + core.timerBytes()) {
+      throw new AssertionError("the state or the timers of " + entityId + " are not charged");
+    }
     settleUnlessHeld();
   }
 

@@ -94,6 +94,10 @@ final class WholeGroup {
   }
 
   Answer<JoinGroupResult> join(String memberId) {
+    return join(memberId, /* memberIdRequired= */ false);
+  }
+
+  Answer<JoinGroupResult> join(String memberId, boolean memberIdRequired) {
     Answer<JoinGroupResult> joined = new Answer<>();
     driver.tell(
         new JoinGroup(
@@ -106,7 +110,7 @@ final class WholeGroup {
             SESSION_MS,
             "consumer",
             List.of(new ClassicProtocol("range", subscription())),
-            false,
+            memberIdRequired,
             true,
             null,
             joined));

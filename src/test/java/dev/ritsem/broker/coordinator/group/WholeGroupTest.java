@@ -48,6 +48,20 @@ class WholeGroupTest {
   }
 
   @Test
+  void theTimersOfPendingMembersStayChargedAfterAnUpgrade() {
+    group.formClassic();
+    for (int i = 0; i < 1_000; i++) {
+      assertThat(group.join("", /* memberIdRequired= */ true).response().error())
+          .isEqualTo(ErrorCode.MEMBER_ID_REQUIRED);
+    }
+
+    group.consumerHeartbeat("new", 0).response();
+
+    assertThat(group.driver.memory().used() - group.driver.machine().heapBytes())
+        .isGreaterThan(1_000 * 100);
+  }
+
+  @Test
   void anEmptyGroupAcceptsCommitsOfToolsAndIsDeletedCompletely() {
     JoinGroupResult member = group.formClassic();
     group.commit(member.memberId(), member.generation());

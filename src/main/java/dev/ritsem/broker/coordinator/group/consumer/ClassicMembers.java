@@ -15,6 +15,7 @@ import dev.ritsem.broker.coordinator.group.classic.LeaveGroupResult;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroup;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroupResult;
 import dev.ritsem.broker.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
+import dev.ritsem.broker.coordinator.group.modern.ModernHeartbeat;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicMemberMetadata;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMemberMetadata;
@@ -66,6 +67,12 @@ final class ClassicMembers {
     change.checkClassicJoin();
     boolean isNew = join.memberId().equals(JoinGroup.UNKNOWN_MEMBER_ID);
     String memberId = isNew ? TopicId.of(ids.nextUuid()).toString() : join.memberId();
+    if (join.instanceId() == null
+        && memberId.length() > ModernHeartbeat.MEMBER_ID_LENGTH_MAX
+        && core.state().find(memberId) == null) {
+      // After this error a client asks for a new id.
+      throw new WireException(ErrorCode.UNKNOWN_MEMBER_ID, "The id is too long for a new member.");
+    }
     Member holder = join.instanceId() == null ? null : core.state().findInstance(join.instanceId());
     if (holder == null) {
       core.checkRoom(memberId, sizeMax);

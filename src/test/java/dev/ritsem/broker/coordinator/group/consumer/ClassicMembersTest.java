@@ -80,6 +80,38 @@ class ClassicMembersTest {
   }
 
   @Test
+  void theTimersOfRefusedJoinsAreChargedUntilTheyEnd() {
+    group.topic("one", 1);
+    group.join("new", "one");
+    group.log.holdAppends();
+    long before = group.log.memory().used();
+
+    for (int i = 0; i < 1_000; i++) {
+      join("m".repeat(240) + i, 1, "one");
+      group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
+    }
+
+    assertThat(group.log.memory().used() - before).isGreaterThan(1_000 * 2 * 240);
+    group.log.releaseAppends();
+    group.log.advanceMs(REBALANCE_MS);
+    assertThat(group.log.memory().used() - before).isLessThan(10_000);
+  }
+
+  @Test
+  void onlyAKnownMemberJoinsWithALongId() {
+    group.topic("one", 4);
+    String known = "k".repeat(290);
+    GroupMigration.Member first = twoMembers().members().get(0);
+    group.classic.members =
+        new GroupMigration(
+            GENERATION, "consumer", "range", List.of(member(known, first.assignment())));
+    group.join("new", "one");
+
+    assertThat(join(known, 1, "one").response().error()).isEqualTo(ErrorCode.NONE);
+    assertThat(join("m".repeat(250), 1, "one").refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+  }
+
+  @Test
   @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void manyMembersLeaveWithoutASearchForEach() {
     List<Leaver> leavers = new ArrayList<>();

@@ -17,7 +17,8 @@ public interface Reply {
 
   /**
    * Sends a response that is made only after those to all earlier requests, which may have waited
-   * for seconds: the client gets the state of that moment.
+   * for seconds: the client gets the state of that moment. What it keeps besides the request is not
+   * charged, unless {@link #hold} was called before.
    *
    * @param response runs once at most, on the connection's event loop if it has one
    */

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupMetadata;
@@ -28,13 +29,25 @@ import java.util.TreeSet;
 final class StreamsEndpoints {
   private static final int MS_PER_S = 1_000;
 
+  /** A {@link Server} with its endpoint and three empty sets. */
+  private static final int SERVER_BYTES = 300;
+
+  private static final int TASK_BYTES = 64;
+
   private Assignment current = Assignment.NONE;
   private int epoch;
 
   /** Of the current subtopologies; see {@link #inputsOf}. */
   private Map<String, List<String>> inputs = Map.of();
 
-  private record Server(Endpoint endpoint, AssignedTasks tasks) {}
+  private long inputBytes;
+
+  private record Server(Endpoint endpoint, AssignedTasks tasks) {
+    long heapBytes() {
+      long count = (long) tasks.active().size() + tasks.standby().size() + tasks.warmup().size();
+      return SERVER_BYTES + HeapSize.of(endpoint.host()) + count * TASK_BYTES;
+    }
+  }
 
   /**
    * What the partitions follow from. It shares its parts with the group's state, whereas the
@@ -65,27 +78,50 @@ final class StreamsEndpoints {
     epoch += now.equals(current) ? 0 : 1;
     if (!now.subtopologies().equals(current.subtopologies())) {
       inputs = inputsOf(now.subtopologies());
+      inputBytes = HeapSize.of(inputs);
     }
     current = now;
-    Map<String, List<String>> read = inputs;
-    TopicsImage topics = core.topics();
-    return new AbstractList<>() {
-      @Override
-      public EndpointPartitions get(int index) {
-        Server server = now.servers().get(index);
-        SortedSet<TaskId> copies = new TreeSet<>(server.tasks().standby());
-        copies.addAll(server.tasks().warmup());
-        return new EndpointPartitions(
-            server.endpoint(),
-            partitions(read, topics, server.tasks().active()),
-            partitions(read, topics, copies));
-      }
+    return new View(now.servers(), inputs, inputBytes, core.topics());
+  }
 
-      @Override
-      public int size() {
-        return now.servers().size();
-      }
-    };
+  /** The endpoints at one moment. */
+  static final class View extends AbstractList<EndpointPartitions> {
+    private final List<Server> servers;
+    private final Map<String, List<String>> inputs;
+    private final long inputBytes;
+    private final TopicsImage topics;
+
+    private View(
+        List<Server> servers,
+        Map<String, List<String>> inputs,
+        long inputBytes,
+        TopicsImage topics) {
+      this.servers = servers;
+      this.inputs = inputs;
+      this.inputBytes = inputBytes;
+      this.topics = topics;
+    }
+
+    @Override
+    public EndpointPartitions get(int index) {
+      Server server = servers.get(index);
+      SortedSet<TaskId> copies = new TreeSet<>(server.tasks().standby());
+      copies.addAll(server.tasks().warmup());
+      return new EndpointPartitions(
+          server.endpoint(),
+          partitions(inputs, topics, server.tasks().active()),
+          partitions(inputs, topics, copies));
+    }
+
+    @Override
+    public int size() {
+      return servers.size();
+    }
+
+    /** Includes what it shares with the group, which may drop that at any time. */
+    long heapBytes() {
+      return inputBytes + servers.stream().mapToLong(Server::heapBytes).sum();
+    }
   }
 
   private static Assignment assignmentOf(StreamsGroupState state) {

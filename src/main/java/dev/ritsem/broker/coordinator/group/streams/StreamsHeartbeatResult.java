@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
@@ -40,6 +41,16 @@ public record StreamsHeartbeatResult(
       Endpoint endpoint,
       SortedMap<String, SortedSet<Integer>> active,
       SortedMap<String, SortedSet<Integer>> standby) {}
+
+  /** About what it keeps in the heap. The endpoints are not computed for that. */
+  public long heapBytes() {
+    return HeapSize.of(status)
+        + HeapSize.of(tasks)
+        + HeapSize.of(missingTopics)
+        + (endpoints instanceof StreamsEndpoints.View view
+            ? view.heapBytes()
+            : HeapSize.of(endpoints));
+  }
 
   /** The response to a member that leaves. */
   static StreamsHeartbeatResult left(StreamsHeartbeat heartbeat) {

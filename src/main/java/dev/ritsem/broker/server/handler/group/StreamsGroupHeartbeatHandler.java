@@ -172,7 +172,7 @@ public final class StreamsGroupHeartbeatHandler
         client.id(),
         client.host(),
         new CoordinatorReply<StreamsHeartbeatResult, Supplier<ApiMessage>>(
-            result -> received(result, request, context),
+            result -> received(result, request, context, reply),
             refusal -> () -> refused(refusal),
             reply::sendLazily,
             reply));
@@ -286,7 +286,9 @@ public final class StreamsGroupHeartbeatHandler
   private Supplier<ApiMessage> received(
       StreamsHeartbeatResult result,
       StreamsGroupHeartbeatRequestData request,
-      RequestContext context) {
+      RequestContext context,
+      Reply reply) {
+    reply.hold(result.heapBytes());
     boolean left = result.memberEpoch() < 0;
     if (request.instanceId() == null) {
       connections.update(context.connection(), request.groupId(), left ? null : result.memberId());

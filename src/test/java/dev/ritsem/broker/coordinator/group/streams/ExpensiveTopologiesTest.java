@@ -147,6 +147,18 @@ class ExpensiveTopologiesTest {
   }
 
   @Test
+  void aResultCountsTheTasksOfAllEndpoints() {
+    group.topic("in", PARTITIONS);
+    group.tell(Beat.join("m", "p").running(reading("0", 1)).querying(new Endpoint("host", 1), 0));
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    group.beat("m", 1, null);
+
+    var other = group.tell(Beat.join("n", "q").running(reading("0", 1))).response();
+
+    assertThat(other.heapBytes()).isGreaterThan(PARTITIONS * 40L);
+  }
+
+  @Test
   void aRepeatedInputCountsOnceForEndpoints() {
     group.topic("in", PARTITIONS);
     group.tell(

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
@@ -48,6 +49,16 @@ class StreamsGroupHeartbeatHandlerTest {
     TaskOffset offset = new TaskOffset().setSubtopologyId("0").setPartition(-1);
     assertThat(errorOf(beat().setInstanceId("static").setTaskOffsets(List.of(offset))))
         .isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void whatAResultKeepsIsChargedUntilItIsSent() {
+    List<TaskId> tasks = IntStream.range(0, 1_000).mapToObj(i -> new TaskId("0", i)).toList();
+    answer(AssignedTasks.of(tasks, List.of(), List.of()));
+
+    FutureReply reply = HandlerCalls.start(handler, 0, beat(), new ClosableConnection());
+
+    assertThat(reply.held().get()).isGreaterThan(1_000 * 40);
   }
 
   @Test

@@ -137,9 +137,8 @@ final class Acquisition {
   }
 
   private void take(InFlightRange range) {
-    range.state = DeliveryState.ACQUIRED;
+    records.hold(range, request.memberId());
     range.deliveryCount++;
-    range.memberId = request.memberId();
     range.lockedUntilMs = nowMs + limits.lockDurationMs();
     count += range.size();
     addAcquired(range);

@@ -2,10 +2,15 @@ package dev.ritsem.broker.server.share;
 
 import dev.ritsem.broker.coordinator.share.DeliveryState;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +20,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class InFlightRecords {
   private final NavigableMap<Long, InFlightRange> ranges = new TreeMap<>();
+
+  /** The acquired ranges, so that those of one member are found without a search. */
+  private final NavigableSet<Held> held =
+      new TreeSet<>(Comparator.comparing(Held::memberId).thenComparingLong(Held::first));
+
   private long startOffset;
 
   /** No offset below it may be acquired; a hint that saves searching from the start. */
   private long searchFrom;
+
+  private record Held(String memberId, long first) {
+    static Held of(InFlightRange range) {
+      return new Held(Objects.requireNonNull(range.memberId), range.first);
+    }
+  }
 
   InFlightRecords(long startOffset) {
     this.startOffset = startOffset;
@@ -46,6 +62,27 @@ final class InFlightRecords {
 
   void add(InFlightRange range) {
     ranges.put(range.first, range);
+  }
+
+  /** A member acquires a range. */
+  void hold(InFlightRange range, String memberId) {
+    range.state = DeliveryState.ACQUIRED;
+    range.memberId = memberId;
+    held.add(Held.of(range));
+  }
+
+  /** Called before a range gets another state. */
+  void endHolding(InFlightRange range) {
+    if (range.state == DeliveryState.ACQUIRED) {
+      held.remove(Held.of(range));
+    }
+  }
+
+  /** A copy of the ranges that a member holds, in order. */
+  List<InFlightRange> heldBy(String memberId) {
+    return held.subSet(new Held(memberId, 0), new Held(memberId, Long.MAX_VALUE)).stream()
+        .map(one -> Objects.requireNonNull(ranges.get(one.first())))
+        .toList();
   }
 
   /** Adds offsets that are never delivered. A run of aborted batches takes one range. */
@@ -80,6 +117,9 @@ final class InFlightRecords {
       InFlightRange tail = range.tail(offset);
       range.last = offset - 1;
       add(tail);
+      if (tail.state == DeliveryState.ACQUIRED) {
+        held.add(Held.of(tail));
+      }
     }
   }
 

@@ -464,12 +464,13 @@ public final class SharePartition {
 
   /** Releases everything that a member holds, because its session has ended. */
   void release(String memberId) {
+    boolean heldAny;
     synchronized (this) {
-      if (core != null) {
-        core.releaseAll(memberId);
-      }
+      heldAny = core != null && core.releaseAll(memberId);
     }
-    write();
+    if (heldAny) {
+      write();
+    }
     changed();
   }
 

@@ -302,12 +302,14 @@ final class SharePartitionCore {
     return range.isInWrite ? lastWrite : NO_WRITE;
   }
 
-  private static void settle(InFlightRange range, DeliveryState state) {
+  private void settle(InFlightRange range, DeliveryState state) {
+    records.endHolding(range);
     range.state = state;
     range.isDirty = true;
   }
 
   private void release(InFlightRange range) {
+    records.endHolding(range);
     range.memberId = null;
     range.isDirty = true;
     if (range.last < logStartOffset) {
@@ -361,9 +363,11 @@ final class SharePartitionCore {
     }
   }
 
-  /** Releases everything that a member holds, because its session has ended. */
-  void releaseAll(String memberId) {
-    records.all().stream().filter(range -> range.isHeldBy(memberId)).forEach(this::release);
+  /** Releases all that a member holds, because its session has ended; false if it has nothing. */
+  boolean releaseAll(String memberId) {
+    List<InFlightRange> held = records.heldBy(memberId);
+    held.forEach(this::release);
+    return !held.isEmpty();
   }
 
   /** Releases the records whose lock has timed out; returns how many. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Single deliveries; {@link SharePartitionSimulationTest} has all that may happen together. */
 class SharePartitionCoreTest {
@@ -85,6 +86,21 @@ class SharePartitionCoreTest {
 
     assertThat(core.inFlight()).hasSize(1);
     assertThat(core.takeWrite().startOffset()).isEqualTo(1_000);
+  }
+
+  @Test
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void theEndOfASessionDoesNotSearchAllRanges() {
+    SharePartitionCore large =
+        core(
+            LIMITS,
+            LongStream.range(0, 100_000)
+                .mapToObj(i -> new StateBatch(i, i, DeliveryState.AVAILABLE, (short) 0))
+                .toList());
+    acquire(large, "holder", 0, Log.of(0, 0));
+
+    assertThat(IntStream.range(0, 100_000).filter(i -> large.releaseAll("m" + i))).isEmpty();
+    assertThat(large.releaseAll("holder")).isTrue();
   }
 
   @Test

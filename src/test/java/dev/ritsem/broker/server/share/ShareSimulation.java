@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -325,7 +326,7 @@ final class ShareSimulation {
       case 10 -> {
         leader.core.releaseExpired(nowMs);
         if (random.nextInt(10) == 0) {
-          leader.core.releaseAll("m" + random.nextInt(3));
+          endSession("m" + random.nextInt(3));
         }
       }
       default -> {
@@ -338,6 +339,20 @@ final class ShareSimulation {
         }
       }
     }
+  }
+
+  private void endSession(String member) {
+    long others = acquired(range -> !range.isHeldBy(member));
+    leader.core.releaseAll(member);
+    if (acquired(range -> range.isHeldBy(member)) > 0 || acquired(range -> true) != others) {
+      throw new AssertionError("the end of a session did not release just what it held");
+    }
+  }
+
+  private long acquired(Predicate<InFlightRange> which) {
+    return leader.core.inFlight().stream()
+        .filter(range -> range.state == DeliveryState.ACQUIRED && which.test(range))
+        .count();
   }
 
   private void acknowledgeOne() {

@@ -2,10 +2,13 @@ package dev.ritsem.broker.server.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.LongRounds;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,8 @@ public final class ShareSessions {
   private final SharePartitions partitions;
   private final int sizeMax;
   private final MemoryBudget memory;
+  private final Clock clock;
+  private final LongRounds rounds;
   private final Map<Member, ShareSession> sessions = new ConcurrentHashMap<>();
 
   /** Connections whose end is watched. */
@@ -55,7 +60,9 @@ public final class ShareSessions {
   /**
    * @param sizeMax maximum number of sessions
    */
-  public ShareSessions(SharePartitions partitions, int sizeMax, MemoryBudget memory) {
+  public ShareSessions(SharePartitions partitions, int sizeMax, MemoryBudget memory, Clock clock) {
+    this.clock = clock;
+    this.rounds = new LongRounds(clock);
     this.memory = memory;
     this.partitions = partitions;
     this.sizeMax = sizeMax;
@@ -120,13 +127,15 @@ public final class ShareSessions {
   }
 
   /**
-   * The session of a request, which then expects the next epoch.
+   * The session of a request, which then expects the next epoch. Only its own connection finds it,
+   * because it is used on one event loop. A client that has connected again opens a new one, as it
+   * does when the broker has noticed the end of the old connection.
    *
    * @throws WireException SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH
    */
-  public ShareSession require(String groupId, String memberId, int epoch) {
+  public ShareSession require(String groupId, String memberId, int epoch, Connection connection) {
     ShareSession session = sessions.get(new Member(groupId, memberId));
-    if (session == null) {
+    if (session == null || !session.connection().equals(connection)) {
       throw new WireException(
           ErrorCode.SHARE_SESSION_NOT_FOUND, "The member has no share session on this broker.");
     }
@@ -175,7 +184,7 @@ public final class ShareSessions {
     end(session);
   }
 
-  /** Ends a session and releases the records that its member holds. */
+  /** Ends a session and releases the records that its member holds. On its event loop. */
   public void end(ShareSession session) {
     if (!sessions.remove(new Member(session.groupId(), session.memberId()), session)) {
       return;
@@ -199,6 +208,23 @@ public final class ShareSessions {
     sessions.values().stream()
         .filter(session -> session.connection().equals(connection))
         .toList()
-        .forEach(this::evict);
+        .forEach(this::evictInTurn);
+  }
+
+  /** At once, unless its account keeps the event loop busy. It stays charged while it waits. */
+  private void evictInTurn(ShareSession session) {
+    Runnable eviction =
+        () -> {
+          long startNanos = clock.nanoTime();
+          evict(session);
+          rounds.culprits().worked(session.account(), startNanos);
+          rounds.of(session.connection().eventLoop()).worked(session.account(), startNanos);
+        };
+    if (rounds.culprits().contain(session.account())) {
+      Callbacks.logFailure(
+          rounds.culprits().nextTurn(session.connection(), session.account()).thenRun(eviction));
+    } else {
+      eviction.run();
+    }
   }
 }

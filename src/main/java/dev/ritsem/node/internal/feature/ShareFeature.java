@@ -133,7 +133,10 @@ public final class ShareFeature implements Feature {
     addMemberHandlers(node, persister);
     ShareSessions sessions =
         new ShareSessions(
-            shares, node.settings().get(ShareGroupSettings.MAX_SESSIONS), node.memory());
+            shares,
+            node.settings().get(ShareGroupSettings.MAX_SESSIONS),
+            node.memory(),
+            node.clock());
     node.metrics().add(metrics.of(shares, sessions));
     addRecordHandlers(node, shares, sessions, values);
   }

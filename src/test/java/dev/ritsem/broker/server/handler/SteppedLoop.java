@@ -32,8 +32,16 @@ public final class SteppedLoop {
   }
 
   public Connection connection() {
+    return connection(new ClosableConnection());
+  }
+
+  /** The same connection on this loop. */
+  public Connection connection(Connection real) {
     return Replaced.methods(
-        Connection.class, new ClosableConnection(), Map.of("eventLoop", all -> executor));
+        Connection.class,
+        real,
+        Map.of(
+            "eventLoop", all -> executor, "equals", all -> all[0].hashCode() == real.hashCode()));
   }
 
   /** Runs what a real loop would run before it reads its sockets again. */

@@ -28,6 +28,7 @@ import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.ShareVersion;
 import dev.ritsem.broker.server.handler.SlowLog;
 import dev.ritsem.broker.server.handler.SteppedLoop;
+import dev.ritsem.broker.server.handler.share.ShareAcknowledgeHandler;
 import dev.ritsem.broker.server.handler.share.ShareAcknowledgements;
 import dev.ritsem.broker.server.handler.share.ShareFetchHandler;
 import dev.ritsem.node.internal.NodeSettings;
@@ -55,6 +56,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
@@ -94,7 +96,7 @@ class ShareCostsTest {
   private final ShareGroupValues values =
       new ShareGroupValues(GroupTypes.configs(NodeSettings.of(Map.of())), controller::image);
   private final SharePartitions shares = shares();
-  private final ShareSessions sessions = new ShareSessions(shares, 10, memory);
+  private final ShareSessions sessions = new ShareSessions(shares, 10, memory, clock);
   private final ShareFetchHandler handler = handler();
   private long readMs;
   private int reads;
@@ -191,6 +193,31 @@ class ShareCostsTest {
     }
 
     assertThat(all).allMatch(share -> share.sample() != null);
+  }
+
+  /** An acknowledgement completes on the thread of its write. */
+  @Test
+  void theLastAcknowledgementEndsItsSessionOnTheEventLoop() {
+    ShareSession session = sessions.open("g", "member", connection);
+    PartitionLookup partitions = new PartitionLookup(log.replicas(), controller.publisher());
+    ShareAcknowledgeHandler acknowledging =
+        new ShareAcknowledgeHandler(
+            new ShareVersion(controller.publisher()),
+            sessions,
+            new ShareAcknowledgements(shares, partitions, values),
+            values);
+    ShareAcknowledgeRequestData last =
+        new ShareAcknowledgeRequestData()
+            .setGroupId("g")
+            .setMemberId("member")
+            .setShareSessionEpoch(ShareSessions.FINAL_EPOCH);
+
+    var reply = HandlerCalls.start(acknowledging, 2, last, connection);
+
+    assertThat(session.hasEnded()).isFalse();
+    loop.runTasks();
+    assertThat(session.hasEnded()).isTrue();
+    assertThat(reply.sent()).isCompleted();
   }
 
   /** A connection to a coordinator takes 1,000 calls. */

@@ -5,10 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.EqualHashes;
+import dev.ritsem.broker.server.handler.SteppedLoop;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Replaced;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,9 +29,18 @@ class ShareSessionsTest {
 
   private final MemoryBudget memory = new MemoryBudget(10_000_000);
 
+  private final AtomicLong nanos = new AtomicLong();
+
+  /** All work takes longer than a turn. */
+  private final Clock slowClock =
+      Replaced.methods(
+          Clock.class,
+          new ManualClock(0),
+          Map.of("nanoTime", all -> nanos.addAndGet(SlowClients.TURN_NANOS + 1)));
+
   @SuppressWarnings("NullAway") // no partition is loaded
   private final ShareSessions sessions =
-      new ShareSessions(new SharePartitions(null), 2_000, memory);
+      new ShareSessions(new SharePartitions(null), 2_000, memory, slowClock);
 
   private final ClosableConnection connection = new ClosableConnection();
 
@@ -38,6 +55,35 @@ class ShareSessionsTest {
 
     all.forEach(sessions::end);
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void slowEvictionsAfterACloseTakeTurns() {
+    SteppedLoop loop = new SteppedLoop();
+    Connection stepped = loop.connection(connection);
+    IntStream.range(0, 10).forEach(i -> sessions.open("g", "m" + i, stepped));
+
+    connection.close();
+    loop.runTasks();
+
+    assertThat(sessions.count()).isEqualTo(9);
+    loop.runScheduled();
+    assertThat(sessions.count()).isZero();
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void anotherConnectionHasToOpenItsOwnSession() {
+    ShareSession first = sessions.open("g", "m", connection);
+    ClosableConnection other = new ClosableConnection();
+
+    assertThatThrownBy(() -> sessions.require("g", "m", 1, other))
+        .hasMessageContaining("no share session");
+    assertThat(sessions.require("g", "m", 1, connection)).isSameAs(first);
+
+    ShareSession second = sessions.open("g", "m", other);
+    connection.close();
+    assertThat(sessions.require("g", "m", 1, other)).isSameAs(second);
   }
 
   @Test

@@ -61,7 +61,8 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
       throw new WireException(
           ErrorCode.INVALID_SHARE_SESSION_EPOCH, "This request cannot open a share session.");
     }
-    ShareSession session = sessions.require(request.groupId(), request.memberId(), epoch);
+    ShareSession session =
+        sessions.require(request.groupId(), request.memberId(), epoch, context.connection());
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
     ShareAcknowledgeResponseData response =
         new ShareAcknowledgeResponseData()
@@ -72,11 +73,13 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
     AtomicInteger open = new AtomicInteger(1);
     Runnable completed =
         () -> {
-          if (open.decrementAndGet() == 0) {
+          if (open.decrementAndGet() > 0) {
+            return;
+          }
+          if (epoch == ShareSessions.FINAL_EPOCH) {
+            context.connection().eventLoop().execute(() -> end(session, response, reply));
+          } else {
             reply.send(response);
-            if (epoch == ShareSessions.FINAL_EPOCH) {
-              sessions.end(session);
-            }
           }
         };
     Set<SharePartitionKey> acknowledged = new HashSet<>();
@@ -111,5 +114,10 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
       }
     }
     completed.run();
+  }
+
+  private void end(ShareSession session, ShareAcknowledgeResponseData response, Reply reply) {
+    reply.send(response);
+    sessions.end(session);
   }
 }

@@ -70,7 +70,11 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
               ? parts.sessions().open(request.groupId(), request.memberId(), context.connection())
               : parts
                   .sessions()
-                  .require(request.groupId(), request.memberId(), request.shareSessionEpoch());
+                  .require(
+                      request.groupId(),
+                      request.memberId(),
+                      request.shareSessionEpoch(),
+                      context.connection());
       operation =
           new ShareFetchOperation(
               request,

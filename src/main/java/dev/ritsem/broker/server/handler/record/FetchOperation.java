@@ -10,6 +10,8 @@ import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
 import dev.ritsem.broker.replication.PartitionView;
@@ -82,6 +84,9 @@ final class FetchOperation implements Runnable {
   /** Parts of the response as last read, in the order of the context's partitions. */
   private final List<PartitionData> parts;
 
+  /** The replicas of the parts, where they were found. Not in the session, which outlives them. */
+  private final @Nullable Partition[] found;
+
   private final List<Waiter> waiters = new ArrayList<>();
   private final Runnable onClose = this::onClose;
 
@@ -133,6 +138,7 @@ final class FetchOperation implements Runnable {
             ? new PreferredReplica(partitions, request.rackId())
             : null;
     this.parts = new ArrayList<>(fetch.partitions().size());
+    this.found = new Partition[fetch.partitions().size()];
   }
 
   void start() {
@@ -223,11 +229,28 @@ final class FetchOperation implements Runnable {
       return;
     }
     for (int i = 0; i < parts.size(); i++) {
-      fetch.partitions().get(i).count(parts.get(i));
+      count(found[i], parts.get(i));
     }
     FetchResponseData response = fetch.respond(parts);
     addEndpoints(response);
     reply.send(response);
+  }
+
+  /** Counts a part of the response, which is sent next. */
+  private static void count(@Nullable Partition partition, PartitionData part) {
+    if (partition == null) {
+      return;
+    }
+    BrokerTopicMetrics metrics = partition.metrics();
+    metrics.count(Event.FETCH_REQUESTS);
+    if (part.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
+        || part.errorCode() == ErrorCode.UNKNOWN_SERVER_ERROR.code()) {
+      metrics.count(Event.FAILED_FETCH_REQUESTS);
+    }
+    if (part.records() != null && part.records().sizeInBytes() > 0) {
+      metrics.count(Event.BYTES_OUT, part.records().sizeInBytes());
+      partition.readBytes().add(part.records().sizeInBytes());
+    }
   }
 
   private void end() {
@@ -274,10 +297,11 @@ final class FetchOperation implements Runnable {
     abortedRead = 0;
     answerAtOnce = false;
     isTimeUp = false;
-    for (FetchedPartition wanted : fetch.partitions()) {
+    for (int i = 0; i < found.length; i++) {
+      FetchedPartition wanted = fetch.partitions().get(i);
       PartitionData part = new PartitionData().setPartitionIndex(wanted.key().partition());
       parts.add(part);
-      read(wanted, part);
+      read(i, wanted, part);
       int bytes = part.records() == null ? 0 : part.records().sizeInBytes();
       bytesRead += bytes;
       // Most partitions have nothing to read, which spares the clock.
@@ -290,10 +314,10 @@ final class FetchOperation implements Runnable {
   }
 
   // A fault in one log is that partition's answer; the others are served.
-  private void read(FetchedPartition wanted, PartitionData part) {
+  private void read(int index, FetchedPartition wanted, PartitionData part) {
     try {
       Partition partition = find(wanted.key());
-      wanted.countIn(partition);
+      found[index] = partition;
       PartitionView view = partition.view();
       boolean isLeftOut = coldReads.isLeftOut(partition);
       answerAtOnce |= isLeftOut;

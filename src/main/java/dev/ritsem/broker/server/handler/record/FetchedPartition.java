@@ -1,13 +1,8 @@
 package dev.ritsem.broker.server.handler.record;
 
-import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
-import dev.ritsem.broker.replication.BrokerTopicMetrics;
-import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
-import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
 import java.util.Comparator;
-import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +39,6 @@ final class FetchedPartition {
   private int currentLeaderEpoch;
   private int lastFetchedEpoch;
 
-  /** Null until the partition was found on this broker. */
-  private @Nullable BrokerTopicMetrics metrics;
-
-  private @Nullable LongAdder readBytes;
-
   private long sentHighWatermark = NEVER_SENT;
   private long sentLogStartOffset = NEVER_SENT;
 
@@ -84,28 +74,6 @@ final class FetchedPartition {
 
   int lastFetchedEpoch() {
     return lastFetchedEpoch;
-  }
-
-  /** The partition was found on this broker. */
-  void countIn(Partition partition) {
-    metrics = partition.metrics();
-    readBytes = partition.readBytes();
-  }
-
-  /** Counts a part of a response, which is sent next. */
-  void count(PartitionData part) {
-    if (metrics == null || readBytes == null) {
-      return;
-    }
-    metrics.count(Event.FETCH_REQUESTS);
-    if (part.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
-        || part.errorCode() == ErrorCode.UNKNOWN_SERVER_ERROR.code()) {
-      metrics.count(Event.FAILED_FETCH_REQUESTS);
-    }
-    if (part.records() != null && part.records().sizeInBytes() > 0) {
-      metrics.count(Event.BYTES_OUT, part.records().sizeInBytes());
-      readBytes.add(part.records().sizeInBytes());
-    }
   }
 
   /**

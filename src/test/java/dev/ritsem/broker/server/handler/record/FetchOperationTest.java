@@ -26,6 +26,8 @@ import dev.ritsem.testing.Replaced;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordsSlice;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -138,6 +141,35 @@ class FetchOperationTest {
     fetchCommitted(log, 3, 1_000);
 
     assertThat(ends).containsExactly(1L, 0L, 0L);
+  }
+
+  /** The session is not charged for them, and their topic may be deleted. */
+  @Test
+  void aSessionKeepsNoMetricsBetweenRequests() {
+    List<Partition> hosted = new ArrayList<>();
+    hosted.add(new LedPartitions().add(new TopicId(1, 1), "t", 0));
+    WeakReference<LongAdder> readBytes = new WeakReference<>(hosted.get(0).readBytes());
+    Replicas replicas =
+        Replaced.methods(Replicas.class, new LedPartitions(), Map.of("find", all -> hosted.get(0)));
+    FetchHandler handler =
+        new FetchHandler(
+            new PartitionLookup(replicas, new ImagePublisher()),
+            new FetchSettings(1_000, 1, false),
+            FairExecutor.inOrder(Runnable::run),
+            MemoryBudget.unlimited(),
+            clock,
+            new Random(1));
+    FetchTopic topic = new FetchTopic().setTopic("t").setPartitions(List.of(new FetchPartition()));
+    FetchRequestData request = new FetchRequestData().setSessionEpoch(0).setTopics(List.of(topic));
+    FetchResponseData response =
+        HandlerCalls.call(handler, 12, request, FetchResponseData.class, new ClosableConnection());
+
+    hosted.clear();
+    System.gc();
+
+    assertThat(response.sessionId()).isNotZero();
+    assertThat(readBytes.get()).isNull();
+    Reference.reachabilityFence(handler);
   }
 
   /** From partitions that all have this log. */

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.delivery;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
@@ -29,7 +30,8 @@ final class DelayTopic {
   /** Pays for the groups of all delay topics. */
   private static final String ACCOUNT = "(positions of delay topics)";
 
-  private final TopicImage topic;
+  private final TopicId topicId;
+  private final String name;
   private final int partition;
   private final ImagePublisher images;
   private final BrokerClient brokers;
@@ -37,6 +39,7 @@ final class DelayTopic {
   private final CommittedRecords records;
 
   /**
+   * @param topic is not kept, because each partition could keep another version of it
    * @param groups finds the coordinator of the group that keeps the state
    * @param blocking completes fetches, because their records are decompressed there
    */
@@ -47,19 +50,19 @@ final class DelayTopic {
       BrokerClient brokers,
       CoordinatorLocator groups,
       Executor blocking) {
-    this.topic = topic;
+    this.topicId = topic.id();
+    this.name = topic.name();
     this.partition = partition;
     this.images = images;
     this.brokers = brokers;
     this.groups = groups;
     this.records =
-        new CommittedRecords(
-            new TopicPartition(topic.name(), partition), images, brokers, blocking);
+        new CommittedRecords(new TopicPartition(name, partition), images, brokers, blocking);
   }
 
   /** Identifies the partition, also after its topic was created again. */
   String source() {
-    return topic.id() + "-" + partition;
+    return topicId + "-" + partition;
   }
 
   /**
@@ -69,13 +72,13 @@ final class DelayTopic {
   boolean goesTo(TopicIdPartition target) {
     TopicsImage topics = TopicsImage.of(images.current());
     TopicImage targets = topics.find(target.topicId());
-    return topics.find(topic.id()) != null
+    return topics.find(topicId) != null
         && targets != null
         && partition % targets.partitions().size() == target.partition();
   }
 
   private String groupId() {
-    return "ritsem.delivery." + topic.name();
+    return "ritsem.delivery." + name;
   }
 
   /** The delayed records. */

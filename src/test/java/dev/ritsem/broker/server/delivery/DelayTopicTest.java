@@ -19,6 +19,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.testing.ManualClock;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -53,6 +54,21 @@ class DelayTopicTest {
     publish(new PartitionsCreated(TARGET.topicId(), 1, topic("t", 9, 1).partitions()));
     assertThat(source(delayed, 1).goesTo(TARGET)).isFalse();
     assertThat(source(delayed, 2).goesTo(TARGET)).isTrue();
+  }
+
+  /** Each partition could keep another version of the topic's configs. */
+  @Test
+  void theImageOfTheTopicIsNotKept() {
+    TopicImage delayed = topic("t.delayed", 1, 1);
+    WeakReference<TopicImage> first = new WeakReference<>(delayed);
+    DelayTopic source = source(delayed, 0);
+    delayed = topic("t.delayed", 1, 2);
+    publish(new TopicCreated(topic("t", 9, 1)), new TopicCreated(delayed));
+
+    System.gc();
+
+    assertThat(first.get()).isNull();
+    assertThat(source.goesTo(TARGET)).isTrue();
   }
 
   private void publish(TopicEvent... events) {

@@ -21,11 +21,12 @@ public final class LogConfig {
   /** Idle producers are removed earlier if there are many; their clients gave up long before. */
   public static final long EARLY_EXPIRATION_MS = 3_600_000;
 
-  /** No log needs these lists, and parsed they take ten times what their text is charged. */
-  private static final Set<TopicSetting<?>> THROTTLED_REPLICAS =
+  /** No log needs these, and they can be large: parsed, the lists take ten times their text. */
+  private static final Set<TopicSetting<?>> LEFT_OUT =
       Set.of(
           TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS,
-          TopicSettings.FOLLOWER_REPLICATION_THROTTLED_REPLICAS);
+          TopicSettings.FOLLOWER_REPLICATION_THROTTLED_REPLICAS,
+          TopicSettings.MANAGED_BY);
 
   /** A fetch reads the headers between two entries of an index on an event loop. */
   private static final int INDEX_INTERVAL_BYTES_MAX = 64 << 10;
@@ -97,7 +98,7 @@ public final class LogConfig {
   public static LogConfig of(Map<String, String> topic, Settings broker) {
     Map<TopicSetting<?>, Object> values = new HashMap<>();
     for (TopicSetting<?> setting : TopicSettings.all()) {
-      if (!THROTTLED_REPLICAS.contains(setting)) {
+      if (!LEFT_OUT.contains(setting)) {
         values.put(setting, setting.inForce(topic, broker));
       }
     }

@@ -111,6 +111,10 @@ final class LocalReplicaChanges {
             && known.image().configs().equals(topic.configs())
             && known.image().tieredEpoch() == topic.tieredEpoch();
     LogConfig config = known != null && sameConfig ? known.config() : configOf(topic);
+    if (known != null && !sameConfig && config.equals(known.config())) {
+      // Replicas keep the instance that they have; new ones share it.
+      config = known.config();
+    }
     topics.put(topic.id(), new KnownTopic(topic, config));
     for (int partition = 0; partition < topic.partitions().size(); partition++) {
       PartitionRegistration registration = topic.partitions().get(partition);

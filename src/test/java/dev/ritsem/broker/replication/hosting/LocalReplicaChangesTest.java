@@ -73,4 +73,29 @@ class LocalReplicaChangesTest {
 
     assertThat(configs).extracting(LogConfig::tieredEpoch).containsExactly(1);
   }
+
+  /** A replica keeps its instance if the next one is equal, so each could have its own. */
+  @Test
+  void equalSettingsAreOneInstance() {
+    followChange("retention.ms", "1", "01");
+
+    assertThat(configs.get(1)).isSameAs(configs.get(0));
+  }
+
+  @Test
+  void replicasDoNotKeepTheOwnerOfTheirTopic() {
+    followChange("ritsem.managed.by", "one", "another");
+
+    assertThat(configs).containsOnly(LogConfig.defaults());
+  }
+
+  private void followChange(String setting, String before, String after) {
+    PartitionRegistration partition =
+        new PartitionRegistration(List.of(SELF), List.of(SELF), SELF, 0, 0);
+    ClusterImage image =
+        ClusterImage.EMPTY.apply(
+            new TopicCreated(new TopicImage("t", ID, List.of(partition), Map.of(setting, before))));
+    changes.follow(image);
+    changes.follow(image.apply(new TopicConfigsChanged(ID, Map.of(setting, after), Set.of())));
+  }
 }

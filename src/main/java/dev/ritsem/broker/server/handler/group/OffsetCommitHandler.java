@@ -5,7 +5,6 @@ import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
-import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -43,7 +42,7 @@ public final class OffsetCommitHandler implements RequestHandler<OffsetCommitReq
   @Override
   public void handle(OffsetCommitRequestData request, RequestContext context, Reply reply) {
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
-    Commit commit = new Commit(request, context, images.current());
+    Commit commit = new Commit(request, context, images);
     if (commit.offsets.partitions().isEmpty()) {
       reply.send(commit.response);
       return;
@@ -72,10 +71,10 @@ public final class OffsetCommitHandler implements RequestHandler<OffsetCommitReq
     private final OffsetsToCommit offsets;
     private final OffsetCommitResponseData response = new OffsetCommitResponseData();
 
-    Commit(OffsetCommitRequestData request, RequestContext context, ClusterImage image) {
+    Commit(OffsetCommitRequestData request, RequestContext context, ImagePublisher images) {
       offsets =
           new OffsetsToCommit(
-              image, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, context.access());
+              images, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, context.access());
       request.topics().forEach(this::add);
     }
 

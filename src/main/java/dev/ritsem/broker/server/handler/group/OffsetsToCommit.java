@@ -2,7 +2,7 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.group.offset.CommitOffsets;
-import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * coordinator.
  */
 final class OffsetsToCommit {
-  private final ClusterImage image;
+  /** Not the image itself, because each request that waits could keep another one. */
+  private final ImagePublisher images;
+
   private final boolean byId;
   private final TopicPermissions permissions;
   private final List<CommitOffsets.Partition> partitions = new ArrayList<>();
@@ -37,16 +39,16 @@ final class OffsetsToCommit {
   /**
    * @param byId whether the request has topic ids instead of names
    */
-  OffsetsToCommit(ClusterImage image, boolean byId, RequestAccess access) {
-    this.image = image;
+  OffsetsToCommit(ImagePublisher images, boolean byId, RequestAccess access) {
+    this.images = images;
     this.permissions = new TopicPermissions(access, AclOperation.READ);
     this.byId = byId;
   }
 
   /** Starts a topic of the request; its partitions follow. */
   Topic topic(String name, Uuid id) {
-    TopicImage found =
-        byId ? TopicsImage.of(image).find(WireIds.topicId(id)) : TopicsImage.of(image).find(name);
+    TopicsImage topics = TopicsImage.of(images.current());
+    TopicImage found = byId ? topics.find(WireIds.topicId(id)) : topics.find(name);
     if (byId && found == null) {
       return new Topic(null, ErrorCode.UNKNOWN_TOPIC_ID);
     }

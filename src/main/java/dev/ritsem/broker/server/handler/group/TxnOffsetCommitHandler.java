@@ -9,7 +9,6 @@ import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
-import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.broker.server.Reply;
@@ -68,7 +67,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
         .access()
         .require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId());
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
-    Commit commit = new Commit(request, context, images.current());
+    Commit commit = new Commit(request, context, images);
     if (commit.offsets.partitions().isEmpty()) {
       reply.send(commit.response);
     } else if (request.groupId().isEmpty()) {
@@ -187,11 +186,11 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
     private final OffsetsToCommit offsets;
     private final TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
 
-    Commit(TxnOffsetCommitRequestData request, RequestContext context, ClusterImage image) {
+    Commit(TxnOffsetCommitRequestData request, RequestContext context, ImagePublisher images) {
       this.request = request;
       this.version = context.version();
       this.offsets =
-          new OffsetsToCommit(image, version >= FIRST_VERSION_WITH_TOPIC_IDS, context.access());
+          new OffsetsToCommit(images, version >= FIRST_VERSION_WITH_TOPIC_IDS, context.access());
       request.topics().forEach(this::add);
     }
 

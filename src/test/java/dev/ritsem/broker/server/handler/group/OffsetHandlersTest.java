@@ -17,13 +17,19 @@ import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.TopicOffsets;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.role.LeaderClaim;
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.RecordedGroups;
 import dev.ritsem.wire.protocol.WireIds;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -75,6 +81,33 @@ class OffsetHandlersTest {
 
   static Stream<Short> fetchVersions() {
     return HandlerCalls.versionsOf(ApiKeys.OFFSET_FETCH);
+  }
+
+  /** Each one could keep another image. */
+  @Test
+  void aWaitingCommitKeepsNoImage() {
+    groups.on(CommitOffsets.class, asked -> {});
+    ImagePublisher images = new ImagePublisher();
+    TopicImage topic = TopicsImage.of(controller.publisher().current()).find(a);
+    images.publish(ClusterImage.EMPTY.apply(new TopicCreated(Objects.requireNonNull(topic))));
+    WeakReference<ClusterImage> onArrival = new WeakReference<>(images.current());
+    OffsetCommitRequestData request =
+        new OffsetCommitRequestData()
+            .setGroupId("g")
+            .setTopics(List.of(topic("a", uuid(a), committing(1, 11))));
+    var waiting =
+        HandlerCalls.start(
+            new OffsetCommitHandler(groups.coordinator(), images),
+            WITH_IDS,
+            request,
+            new ClosableConnection());
+
+    images.publish(images.current().apply(new TopicDeleted(a)));
+    System.gc();
+
+    assertThat(onArrival.get()).isNull();
+    groups.last(CommitOffsets.class).reply().send(List.of(ErrorCode.NONE));
+    assertThat(waiting.sent()).isCompleted();
   }
 
   @ParameterizedTest

@@ -35,7 +35,7 @@ public final class ControllerMetrics implements MetricsSource {
   private final ImagePublisher.Subscription subscription;
   private final List<MetricTable<?>> tables;
 
-  /** The last requested image. */
+  /** Of the last requested image; dropped with the next image, because it keeps the old one. */
   private volatile @Nullable Counts counts;
 
   /** What an image contains. */
@@ -84,14 +84,16 @@ public final class ControllerMetrics implements MetricsSource {
     this.tables = List.of(table);
     this.subscription =
         images.subscribe(
-            image ->
-                differences.follow(
-                    image,
-                    (before, now) -> {
-                      if (self.equals(image.controllerId()) && isUnclean(before, now)) {
-                        uncleanElections.increment();
-                      }
-                    }));
+            image -> {
+              counts = null;
+              differences.follow(
+                  image,
+                  (before, now) -> {
+                    if (self.equals(image.controllerId()) && isUnclean(before, now)) {
+                      uncleanElections.increment();
+                    }
+                  });
+            });
   }
 
   /** Whether the new leader may lack records that were acknowledged. */

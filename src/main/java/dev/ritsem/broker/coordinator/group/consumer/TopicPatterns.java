@@ -12,6 +12,7 @@ import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,9 +56,10 @@ public final class TopicPatterns implements TopicMatcher {
   private final Map<Sender, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
   /** The newest matches, all of the same topics. Used on the pattern thread, like those topics. */
-  private final LruCache<String, List<TopicImage>> recent = new LruCache<>(RECENT_MAX);
+  private final LruCache<String, List<String>> recent = new LruCache<>(RECENT_MAX);
 
-  private @Nullable TopicsImage recentTopics;
+  /** Weak, because the next pattern may never come. */
+  private WeakReference<TopicsImage> recentTopics = new WeakReference<>(TopicsImage.EMPTY);
 
   private record Sender(String groupId, String memberId) implements Comparable<Sender> {
     private static final Comparator<Sender> ORDER =
@@ -180,24 +182,23 @@ public final class TopicPatterns implements TopicMatcher {
   private PatternMatch matchNow(String regex, Predicate<String> mayDescribe) {
     ClusterImage image = images.get();
     List<String> topics =
-        matching(regex, TopicsImage.of(image)).stream()
-            .map(TopicImage::name)
-            .filter(mayDescribe)
-            .toList();
+        matching(regex, TopicsImage.of(image)).stream().filter(mayDescribe).toList();
     return new PatternMatch(regex, topics, image.version(), null);
   }
 
   /** The topics whose whole name matches, in order; including internal ones, as in Kafka. */
   // Compares references: images share the parts that did not change.
-  @SuppressWarnings("ReferenceEquality")
-  private List<TopicImage> matching(String regex, TopicsImage topics) {
-    if (recentTopics != topics) {
+  private List<String> matching(String regex, TopicsImage topics) {
+    if (!recentTopics.refersTo(topics)) {
       recent.clear();
-      recentTopics = topics;
+      recentTopics = new WeakReference<>(topics);
     }
-    List<TopicImage> known = recent.find(regex);
+    List<String> known = recent.find(regex);
     if (known == null) {
-      known = thread.selectInTask(regex, topics.all(), TopicImage::name);
+      known =
+          thread.selectInTask(regex, topics.all(), TopicImage::name).stream()
+              .map(TopicImage::name)
+              .toList();
       recent.put(regex, known);
     }
     return known;

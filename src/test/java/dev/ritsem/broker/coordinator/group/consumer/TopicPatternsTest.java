@@ -2,19 +2,31 @@ package dev.ritsem.broker.coordinator.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
 import dev.ritsem.broker.coordinator.group.type.GroupRequest;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.HandlerCalls.FutureReply;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -67,6 +79,29 @@ class TopicPatternsTest {
     runAll();
 
     assertThat(client.held().get()).isBetween(3 * 4L, 3 * 8L);
+  }
+
+  /** The next pattern may never come. */
+  @Test
+  void theTopicsOfTheLastMatchAreNotKept() {
+    ImagePublisher images = new ImagePublisher();
+    TopicId id = new TopicId(1, 1);
+    List<BrokerId> replicas = List.of(new BrokerId(1));
+    List<PartitionRegistration> one = List.of(PartitionRegistration.initial(replicas, replicas));
+    images.publish(
+        ClusterImage.EMPTY.apply(new TopicCreated(new TopicImage("old", id, one, Map.of()))));
+    WeakReference<?> matched = new WeakReference<>(TopicsImage.of(images.current()).find(id));
+    TopicPatterns matcher =
+        new TopicPatterns(new PatternThread(tasks::add, () -> 0), images::current, received::add);
+    matcher.tell(of(Heartbeat.join("a").subscribing(null, "o.*")));
+    runAll();
+
+    images.publish(images.current().apply(new TopicDeleted(id)));
+    System.gc();
+
+    assertThat(match(0).topics()).containsExactly("old");
+    assertThat(matched.get()).isNull();
+    Reference.reachabilityFence(matcher);
   }
 
   private PatternMatch match(int index) {

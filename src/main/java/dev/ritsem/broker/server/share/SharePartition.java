@@ -619,6 +619,16 @@ public final class SharePartition {
     forget.accept(this);
   }
 
+  /** Discards the state, unless responses wait for a write that is in flight. */
+  void replicaRemoved() {
+    synchronized (this) {
+      if (!responses.isEmpty()) {
+        return;
+      }
+    }
+    fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
   private long nowMs() {
     return parts.clock().nanoTime() / 1_000_000;
   }

@@ -5,6 +5,7 @@ import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.Replicas;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,6 +90,19 @@ public final class SharePartitions {
         (key, one) -> {
           if (key.groupId().equals(groupId)) {
             one.closeIfIdle();
+          }
+        });
+  }
+
+  /**
+   * Drops those whose replica this broker does not have any more. They would keep it, with the
+   * state of its log, for as long as their group has a session.
+   */
+  public void dropOfRemovedReplicas(Replicas replicas) {
+    all.forEach(
+        (key, one) -> {
+          if (!one.partition().equals(replicas.find(key.topicId(), key.partition()))) {
+            one.replicaRemoved();
           }
         });
   }

@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.feature;
 
+import akka.Done;
 import akka.actor.Cancellable;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.PeriodicTask;
@@ -49,6 +50,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
@@ -139,6 +141,28 @@ public final class ShareFeature implements Feature {
             node.clock());
     node.metrics().add(metrics.of(shares, sessions));
     addRecordHandlers(node, shares, sessions, values);
+    watchReplicas(node, shares);
+  }
+
+  private static void watchReplicas(NodeContext node, SharePartitions shares) {
+    Duration interval = Duration.ofSeconds(1);
+    Cancellable watch =
+        node.system()
+            .scheduler()
+            .scheduleWithFixedDelay(
+                interval,
+                interval,
+                PeriodicTask.of(
+                    "drop the share partitions of removed replicas",
+                    () -> shares.dropOfRemovedReplicas(node.replicas())),
+                node.system().executionContext());
+    node.shutdown()
+        .onUnbind(
+            "share partitions",
+            () -> {
+              watch.cancel();
+              return CompletableFuture.completedStage(Done.getInstance());
+            });
   }
 
   private static CoordinatorRuntime<ShareStateEvent, ShareStateRequest, ShareStateMachine> runtime(

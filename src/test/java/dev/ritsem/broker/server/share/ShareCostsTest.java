@@ -420,6 +420,21 @@ class ShareCostsTest {
     assertThat(waiting.sent()).isCompleted();
   }
 
+  /** It would keep the replica of a deleted topic, with the producers of its log. */
+  @Test
+  void aSharePartitionIsDroppedWithItsReplica() {
+    LedPartitions replicas = new LedPartitions();
+    SharePartition led =
+        shares.of(new SharePartitionKey("g", TOPIC, 1), replicas.add(TOPIC, "t", 1), "mallory");
+    share("g", 0, "mallory");
+    finishWork();
+    assertThat(shares.all()).hasSize(2);
+
+    shares.dropOfRemovedReplicas(replicas);
+
+    assertThat(shares.all()).containsExactly(led);
+  }
+
   @Test
   void aWaitingFetchKeepsNoPartitionThatItsSessionHasForgotten() {
     var first = new WeakReference<>(share("g", 0, "mallory"));

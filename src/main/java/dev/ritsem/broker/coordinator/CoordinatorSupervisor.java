@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +134,10 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
   private Map<Integer, Leadership> led = Map.of();
 
   private final LoadSummary loads;
+
+  /** The image for all coordinators. Were it passed to each, each could keep another one. */
+  private final AtomicReference<ClusterImage> shown = new AtomicReference<>(ClusterImage.EMPTY);
+
   private ClusterImage image = ClusterImage.EMPTY;
   private @Nullable CompletableFuture<Done> shutdown;
 
@@ -172,9 +177,8 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
       led = leaderships();
       follow();
       if (!sameTopics(before, TopicsImage.of(image))) {
-        running
-            .values()
-            .forEach(one -> one.actor.tell(new PartitionCoordinator.TopicsChanged(image)));
+        shown.set(image);
+        running.values().forEach(one -> one.actor.tell(new PartitionCoordinator.TopicsChanged()));
       }
     }
     return this;
@@ -229,6 +233,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
     parts.handles().put(partition, handle);
     TopicIdPartition id = leadership.id();
     ActorRef<Command> self = getContext().getSelf();
+    shown.set(image);
     ActorRef<PartitionCoordinator.Command> actor =
         getContext()
             .spawnAnonymous(
@@ -245,7 +250,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
                                 (entityCount, recordCount) ->
                                     self.tell(
                                         new PartitionLoaded(partition, entityCount, recordCount)),
-                                image))),
+                                shown::get))),
                 parts.dispatcher().apply(id));
 
     getContext().watchWith(actor, new CoordinatorStopped(partition));

@@ -20,7 +20,6 @@ import dev.ritsem.broker.coordinator.CoordinatorTurns.Work;
 import dev.ritsem.broker.coordinator.DueEntities.AccountQueue;
 import dev.ritsem.broker.coordinator.PartitionLoader.Loaded;
 import dev.ritsem.broker.coordinator.RunningStateMachines.Failure;
-import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.role.AppendRequest;
@@ -132,7 +131,8 @@ final class PartitionCoordinator<
     }
   }
 
-  record TopicsChanged(ClusterImage image) implements Command {}
+  /** {@link PartitionLeadership#image} has other topics. */
+  record TopicsChanged() implements Command {}
 
   /** From the supervisor: this broker has led the partition all the time up to this epoch. */
   record LeadsOn(int leaderEpoch) implements Command {}
@@ -253,7 +253,8 @@ final class PartitionCoordinator<
     this.timers = timers;
     this.appends = new AppendQueue(shared.settings().codec(), shared.backlog()::charge);
     this.backlog = shared.backlog().new Part();
-    this.machines = new RunningStateMachines<>(shared, factory, leadership.image(), new Writes());
+    this.machines =
+        new RunningStateMachines<>(shared, factory, leadership.image().get(), new Writes());
   }
 
   @Override
@@ -268,7 +269,7 @@ final class PartitionCoordinator<
         .onMessage(RecordsCommitted.class, message -> onRecordsCommitted())
         .onMessage(EndTransaction.class, this::onEndTransaction)
         .onMessage(RunQuery.class, this::onRunQuery)
-        .onMessage(TopicsChanged.class, this::onTopicsChanged)
+        .onMessage(TopicsChanged.class, message -> onTopicsChanged())
         .onMessage(CheckLeadership.class, message -> this) // Sent before the partition was loaded.
         .onMessage(HoldExpired.class, message -> onHoldExpired())
         .onMessage(Round.class, this::onRound)
@@ -387,8 +388,8 @@ final class PartitionCoordinator<
             query::answered));
   }
 
-  private Behavior<Command> onTopicsChanged(TopicsChanged changed) {
-    machines.imageChanged(changed.image());
+  private Behavior<Command> onTopicsChanged() {
+    machines.imageChanged(leadership.image().get());
     if (isShowingImage) {
       // Each round has a list of all entities.
       hasNewerImage = true;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param replica finds the replica; null as long as it is not open
  * @param handle for other threads
  * @param onLoaded called once, when the coordinator accepts requests
- * @param image the newest one
+ * @param image has the newest topics, and never goes back to an older one
  */
 record PartitionLeadership(
     TopicIdPartition id,
@@ -21,12 +21,7 @@ record PartitionLeadership(
     Supplier<@Nullable Partition> replica,
     CoordinatorHandle handle,
     LoadListener onLoaded,
-    ClusterImage image) {
-  /** The same leadership with a newer image. */
-  PartitionLeadership with(ClusterImage newest) {
-    return new PartitionLeadership(id, epochs, replica, handle, onLoaded, newest);
-  }
-
+    Supplier<ClusterImage> image) {
   /** Receives the number of entities and records of a loaded partition. */
   @FunctionalInterface
   interface LoadListener {

@@ -20,7 +20,6 @@ import dev.ritsem.broker.coordinator.PartitionCoordinator.Stop;
 import dev.ritsem.broker.coordinator.PartitionCoordinator.TopicsChanged;
 import dev.ritsem.broker.coordinator.PartitionLoader.Loaded;
 import dev.ritsem.broker.log.read.LogView;
-import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import java.time.Duration;
@@ -55,8 +54,6 @@ final class PartitionLoading<
   private final long begunNanos;
   private final HeldRequests held = new HeldRequests();
 
-  private ClusterImage image;
-
   /**
    * The end of what earlier coordinators may have appended; loading waits until it is committed.
    */
@@ -81,7 +78,6 @@ final class PartitionLoading<
     this.timers = timers;
     this.factory = shared.factories().inEpoch(leadership.epochs().current());
     this.begunNanos = shared.clock().nanoTime();
-    this.image = leadership.image();
     timers.startTimerWithFixedDelay(CHECK_LEADERSHIP, CHECK_LEADERSHIP, CHECK_INTERVAL);
     leadership.handle().started(context.getSelf());
     timers.startSingleTimer(new HoldExpired(), HeldRequests.LIMIT);
@@ -104,7 +100,7 @@ final class PartitionLoading<
         .onMessage(LoadEnded.class, this::onLoadEnded)
         .onMessage(Request.class, this::onRequest)
         .onMessage(HoldExpired.class, message -> onHoldExpired())
-        .onMessage(TopicsChanged.class, this::onTopicsChanged)
+        .onMessage(TopicsChanged.class, message -> this) // The coordinator begins with the newest.
         .onMessage(LeadsOn.class, this::onLeadsOn)
         .onMessage(Stop.class, message -> Behaviors.stopped())
         .onSignal(PostStop.class, signal -> onPostStop())
@@ -169,7 +165,7 @@ final class PartitionLoading<
         loaded.recordCount(),
         (shared.clock().nanoTime() - begunNanos) / NANOS_PER_MS);
     return new PartitionCoordinator<>(
-            getContext(), timers, shared, leadership.with(image), partition, factory, held)
+            getContext(), timers, shared, leadership, partition, factory, held)
         .start(loaded);
   }
 
@@ -180,11 +176,6 @@ final class PartitionLoading<
 
   private Behavior<Command> onHoldExpired() {
     held.expire();
-    return this;
-  }
-
-  private Behavior<Command> onTopicsChanged(TopicsChanged changed) {
-    image = changed.image();
     return this;
   }
 

@@ -175,6 +175,10 @@ final class CoordinatorFixture {
     elect(partition, SELF, leaderEpoch);
   }
 
+  ClusterImage image() {
+    return image;
+  }
+
   void publish(MetadataEvent event) {
     image = image.apply(event);
     images.publish(image);

@@ -14,6 +14,7 @@ import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.TestActors;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -72,6 +73,23 @@ class CoordinatorRuntimeTest {
     broker.lease.set(false);
     partition.commit();
     assertThat(write.await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  /** Each partition could keep another one. */
+  @Test
+  void theImageOfTheLoadIsNotKept() {
+    serve(1);
+    add(1);
+    WeakReference<?> ofTheLoad = new WeakReference<>(broker.image());
+
+    broker.createTopic("another");
+
+    Patience.await(
+        "the image is collected",
+        () -> {
+          System.gc();
+          return ofTheLoad.get() == null;
+        });
   }
 
   @Test

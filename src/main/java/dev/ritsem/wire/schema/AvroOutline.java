@@ -111,10 +111,19 @@ final class AvroOutline {
     }
     int height = 0;
     for (JsonNode field : schema.path("fields")) {
+      checkOrder(field);
       height = Math.max(height, height(field.path("type"), namespace));
     }
     heights.put(fullName, above(height));
     return above(height);
+  }
+
+  /** Avro's parser changes it to upper case, which can take quadratic time. */
+  private static void checkOrder(JsonNode field) throws InvalidSchemaException {
+    if (field.path("order").asText().length() > "descending".length()) {
+      throw new InvalidSchemaException(
+          "the order of a field must be ascending, descending or ignore");
+    }
   }
 
   private static int above(int height) throws InvalidSchemaException {

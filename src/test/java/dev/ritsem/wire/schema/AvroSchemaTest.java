@@ -131,4 +131,16 @@ class AvroSchemaTest {
   private static ParsedSchema avro(String text) throws InvalidSchemaException {
     return SchemaType.AVRO.parse(text, List.of());
   }
+
+  @Test
+  void aLongOrderOfAFieldDoesNotReachAvrosParser() throws Exception {
+    String record =
+        """
+        {"type": "record", "name": "R", "fields": [{"name": "a", "type": "int", "order": "%s"}]}""";
+
+    assertThat(SchemaType.AVRO.parse(record.replace("%s", "descending"), List.of())).isNotNull();
+    assertThatThrownBy(
+            () -> SchemaType.AVRO.parse(record.replace("%s", "ß".repeat(1_000)), List.of()))
+        .hasMessageEndingWith("the order of a field must be ascending, descending or ignore");
+  }
 }

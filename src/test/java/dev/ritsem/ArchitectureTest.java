@@ -1,7 +1,10 @@
 package dev.ritsem;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -285,6 +288,17 @@ class ArchitectureTest {
           .orShould()
           .callMethod(JsonMapper.class, "builder")
           .because("UntrustedJson makes them");
+
+  /** Those of {@link String} take quadratic time on some letters, and clients choose texts. */
+  @ArchTest
+  static final ArchRule case_is_changed_in_linear_time =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(inside("tool"))
+          .should()
+          .accessTargetWhere(
+              target(nameMatching("to(Lower|Upper)Case")).and(targetOwner(type(String.class))))
+          .because("LetterCase and SearchedText do it");
 
   @ArchTest
   static final ArchRule the_console_belongs_to_app =

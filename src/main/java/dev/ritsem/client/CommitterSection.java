@@ -1,6 +1,7 @@
 package dev.ritsem.client;
 
 import com.typesafe.config.Config;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.client.internal.ClientBlock;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /** The {@code ritsem.client.committer} section of an application's configuration. */
 final class CommitterSection {
@@ -38,9 +38,9 @@ final class CommitterSection {
         .withMaxBatchBytes(values.get(MAX_BATCH_BYTES))
         .withMaxInterval(Duration.ofMillis(values.get(MAX_INTERVAL_MS)))
         .withParallelism(values.get(PARALLELISM))
-        .withOrder(CommitOrder.valueOf(values.get(ORDER).toUpperCase(Locale.ROOT)))
+        .withOrder(CommitOrder.valueOf(LetterCase.upper(values.get(ORDER))))
         .withFailurePolicy(
-            CommitFailurePolicy.valueOf(values.get(FAILURE_POLICY).toUpperCase(Locale.ROOT)));
+            CommitFailurePolicy.valueOf(LetterCase.upper(values.get(FAILURE_POLICY))));
   }
 
   private static Setting<String> choice(String name, Enum<?> defaultValue) {
@@ -53,6 +53,6 @@ final class CommitterSection {
   }
 
   private static String text(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT);
+    return LetterCase.lower(constant.name());
   }
 }

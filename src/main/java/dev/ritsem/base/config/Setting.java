@@ -1,9 +1,9 @@
 package dev.ritsem.base.config;
 
+import dev.ritsem.base.LetterCase;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -177,8 +177,7 @@ public final class Setting<T> {
 
   /** The same setting with the prefix of a listener, and without a default. */
   public Setting<T> forListener(String listener) {
-    return named(
-        SettingsCatalogue.LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + "." + name());
+    return named(SettingsCatalogue.LISTENER_PREFIX + LetterCase.lower(listener) + "." + name());
   }
 
   /** The same setting for one listener: under this name, and without a default. */
@@ -189,9 +188,7 @@ public final class Setting<T> {
   /** The allowed values in words, for example "at least 0" or "one of [delete, compact]". */
   public String range() {
     if (rules.isEmpty()) {
-      return type == Type.BOOLEAN
-          ? "one of [true, false]"
-          : "any " + type.name().toLowerCase(Locale.ROOT);
+      return type == Type.BOOLEAN ? "one of [true, false]" : "any " + LetterCase.lower(type.name());
     }
     return String.join(" and ", rules.stream().map(Rule::text).toList());
   }
@@ -244,7 +241,7 @@ public final class Setting<T> {
   }
 
   private static Boolean readBoolean(String text) {
-    return switch (text.trim().toLowerCase(Locale.ROOT)) {
+    return switch (LetterCase.lower(text.trim())) {
       case "true" -> true;
       case "false" -> false;
       default -> throw new IllegalArgumentException(text);

@@ -1,8 +1,8 @@
 package dev.ritsem.base.config;
 
+import dev.ritsem.base.LetterCase;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** Writes the catalogue as a commented HOCON file, {@code conf/ritsem.conf}. */
 public final class SettingsReference {
@@ -49,7 +49,7 @@ public final class SettingsReference {
   }
 
   private static String describe(Setting<?> setting) {
-    String type = setting.type().name().toLowerCase(Locale.ROOT);
+    String type = LetterCase.lower(setting.type().name());
     String unit = setting.unit().isEmpty() ? "" : " in " + setting.unit();
     String range = setting.range().startsWith("any ") ? "" : "; " + setting.range();
     String absent = setting.defaultValue() == null ? "; not set by default" : "";

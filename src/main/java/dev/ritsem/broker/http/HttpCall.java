@@ -1,12 +1,12 @@
 package dev.ritsem.broker.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.broker.security.access.RequestAccess;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -116,7 +116,7 @@ public final class HttpCall {
   public Map<String, String> headersBehind(String prefix) {
     Map<String, String> found = new TreeMap<>();
     for (Map.Entry<String, String> header : headers) {
-      String name = header.getKey().toLowerCase(Locale.ROOT);
+      String name = LetterCase.lower(header.getKey());
       if (name.startsWith(prefix)) {
         found.put(name.substring(prefix.length()), header.getValue());
       }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
@@ -23,7 +24,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -420,7 +420,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
           access,
           SecurityUtils.operationName(permission),
           "cluster",
-          "--cluster " + permission.name().toLowerCase(Locale.ROOT));
+          "--cluster " + LetterCase.lower(permission.name()));
     }
     return access;
   }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PeriodicTask;
@@ -30,7 +31,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -115,8 +115,8 @@ public final class HttpServer {
             1, new DefaultThreadFactory("ritsem-http", true), ClosingIoHandler.factory());
     this.workers = IdleThreads.of("ritsem-http-worker", WORKERS);
     Set<String> known = new HashSet<>();
-    sites.names().forEach(name -> known.add(name.toLowerCase(Locale.ROOT)));
-    known.add(address.host().toLowerCase(Locale.ROOT));
+    sites.names().forEach(name -> known.add(LetterCase.lower(name)));
+    known.add(LetterCase.lower(address.host()));
     this.parts =
         new HttpConnection.Parts(
             new HttpRoutes(served),

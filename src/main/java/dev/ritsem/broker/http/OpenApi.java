@@ -3,11 +3,11 @@ package dev.ritsem.broker.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.ritsem.base.LetterCase;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +28,7 @@ final class OpenApi {
     for (HttpRoute path : paths) {
       described
           .computeIfAbsent(path.template().text().replace("*}", "}"), text -> new LinkedHashMap<>())
-          .put(path.method().name().toLowerCase(Locale.ROOT), operation(path, files));
+          .put(LetterCase.lower(path.method().name()), operation(path, files));
     }
     return Map.of(
         "openapi",

@@ -1,12 +1,12 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.LetterCase;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +124,7 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
         host.startsWith("[") && host.contains("]")
             ? host.substring(1, host.indexOf(']'))
             : host.contains(":") ? host.substring(0, host.indexOf(':')) : host;
-    return name.toLowerCase(Locale.ROOT);
+    return LetterCase.lower(name);
   }
 
   private static @Nullable String authority(String origin) {

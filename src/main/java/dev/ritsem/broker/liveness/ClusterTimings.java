@@ -1,11 +1,11 @@
 package dev.ritsem.broker.liveness;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The timings of failure detection, the same on all nodes of a cluster.
@@ -81,7 +81,7 @@ public record ClusterTimings(
   }
 
   public static ClusterTimings of(Settings settings) {
-    return of(Profile.valueOf(settings.get(PROFILE).toUpperCase(Locale.ROOT)));
+    return of(Profile.valueOf(LetterCase.upper(settings.get(PROFILE))));
   }
 
   public static ClusterTimings of(Profile profile) {

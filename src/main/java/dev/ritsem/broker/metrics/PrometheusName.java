@@ -1,7 +1,7 @@
 package dev.ritsem.broker.metrics;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.broker.metrics.MetricsObserver.Kind;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,21 +20,21 @@ record PrometheusName(String family, String type, String labels) {
   /** Null for attributes that Prometheus computes itself, such as rates. */
   static @Nullable PrometheusName of(MetricName name, Kind kind) {
     String bean = name.tags().get("name");
-    String prefix = plain(name.domain()) + "_" + plain(name.type()).toLowerCase(Locale.ROOT) + "_";
+    String prefix = plain(name.domain()) + "_" + LetterCase.lower(plain(name.type())) + "_";
     String labels = labels(name.tags());
     String type = typeOf(kind);
     if (bean == null) {
       return new PrometheusName(
           name.attribute().isEmpty()
               ? prefix.substring(0, prefix.length() - 1)
-              : prefix + plain(name.attribute()).toLowerCase(Locale.ROOT),
+              : prefix + LetterCase.lower(plain(name.attribute())),
           type,
           labels);
     }
     boolean meter = bean.endsWith(PER_SECOND);
     boolean share = bean.endsWith(PERCENT);
     String noun = meter ? without(bean, PER_SECOND) : share ? without(bean, PERCENT) : bean;
-    String family = prefix + plain(noun).toLowerCase(Locale.ROOT) + (share ? "_percent" : "");
+    String family = prefix + LetterCase.lower(plain(noun)) + (share ? "_percent" : "");
     return switch (name.attribute()) {
       case "Value" -> new PrometheusName(family, type, labels);
       case "Count" ->

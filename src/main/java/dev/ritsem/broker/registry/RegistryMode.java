@@ -1,7 +1,7 @@
 package dev.ritsem.broker.registry;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.wire.registryclient.RegistryException;
-import java.util.Locale;
 
 /** What may be done with the schemas of a subject. */
 enum RegistryMode {
@@ -23,7 +23,7 @@ enum RegistryMode {
    */
   static RegistryMode of(String text) {
     try {
-      return valueOf(text.toUpperCase(Locale.ROOT));
+      return valueOf(LetterCase.upper(text));
     } catch (IllegalArgumentException e) {
       throw RegistryException.badMode(text);
     }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.registry;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.schema.InvalidSchemaException;
 import dev.ritsem.wire.schema.ParsedSchema;
@@ -27,7 +28,7 @@ record SchemaReader(RegistryState state) {
   ParsedSchema read(String context, SchemaContent content) {
     SchemaType type =
         Stream.of(SchemaType.values())
-            .filter(one -> one.name().equals(content.type().toUpperCase(Locale.ROOT)))
+            .filter(one -> one.name().equals(LetterCase.upper(content.type())))
             .findFirst()
             .orElseThrow(
                 () ->

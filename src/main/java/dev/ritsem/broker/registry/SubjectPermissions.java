@@ -1,10 +1,10 @@
 package dev.ritsem.broker.registry;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.ShellWords;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.List;
-import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -76,7 +76,7 @@ record SubjectPermissions(RequestAccess access) {
                 ShellWords.option(
                     operation == AclOperation.ALTER_CONFIGS
                         ? "--alter"
-                        : "--" + operation.name().toLowerCase(Locale.ROOT),
+                        : "--" + LetterCase.lower(operation.name()),
                     topicOf(subject))));
   }
 }

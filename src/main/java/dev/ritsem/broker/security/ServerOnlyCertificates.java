@@ -1,12 +1,12 @@
 package dev.ritsem.broker.security;
 
+import dev.ritsem.base.LetterCase;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
@@ -68,11 +68,11 @@ public record ServerOnlyCertificates(List<String> voterHosts, Predicate<String> 
 
   /** RFC 6125, section 6.4. */
   private static boolean covers(List<?> alternativeName, String host) {
-    String name = String.valueOf(alternativeName.get(1)).toLowerCase(Locale.ROOT);
+    String name = LetterCase.lower(String.valueOf(alternativeName.get(1)));
     if (IP_LITERAL.matcher(host).matches()) {
       return alternativeName.get(0).equals(IP_ADDRESS) && areSameAddress(name, host);
     }
-    String lower = host.toLowerCase(Locale.ROOT);
+    String lower = LetterCase.lower(host);
     return alternativeName.get(0).equals(DNS_NAME)
         && (name.equals(lower) || name.equals(lower.replaceFirst("^[^.]+\\.", "*.")));
   }

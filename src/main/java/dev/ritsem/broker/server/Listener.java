@@ -1,11 +1,11 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.SettingsException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -195,6 +195,6 @@ public record Listener(
   }
 
   private static String upper(String text) {
-    return text.trim().toUpperCase(Locale.ROOT);
+    return LetterCase.upper(text.trim());
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Setting;
@@ -14,7 +15,6 @@ import dev.ritsem.broker.security.ListenerSecurity;
 import dev.ritsem.broker.security.ScramCredentials;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
@@ -89,7 +89,7 @@ final class SecuredListeners implements AutoCloseable {
         Stream.concat(
                 listeners.stream().map(Listener::name),
                 SocketServerSettings.controllerProtocols(settings).keySet().stream())
-            .map(name -> SettingsCatalogue.LISTENER_PREFIX + name.toLowerCase(Locale.ROOT) + ".")
+            .map(name -> SettingsCatalogue.LISTENER_PREFIX + LetterCase.lower(name) + ".")
             .toList();
     for (Setting<?> setting : settings.given()) {
       if (setting.name().startsWith(SettingsCatalogue.LISTENER_PREFIX)

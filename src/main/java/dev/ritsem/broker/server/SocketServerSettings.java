@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue.Section;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -266,7 +266,7 @@ public record SocketServerSettings(
       return settings;
     }
     String protocol = own.get().securityProtocol();
-    String added = name.isEmpty() ? protocol : name.toUpperCase(Locale.ROOT);
+    String added = name.isEmpty() ? protocol : LetterCase.upper(name);
     List<String> protocols = new ArrayList<>(settings.get(SECURITY_PROTOCOL_MAP));
     if (!Listener.protocols(protocols, List.of()).containsKey(added)) {
       protocols.add(added + ":" + protocol);
@@ -307,7 +307,7 @@ public record SocketServerSettings(
     Map<String, String> all = Listener.protocols(settings.get(SECURITY_PROTOCOL_MAP), names);
     Map<String, String> protocols = new LinkedHashMap<>();
     for (String name : names) {
-      String upper = name.toUpperCase(Locale.ROOT);
+      String upper = LetterCase.upper(name);
       protocols.put(upper, Objects.requireNonNull(all.get(upper)));
     }
     return protocols;

@@ -1,6 +1,7 @@
 package dev.ritsem.service.console;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.SearchedText;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.diagnostics.ClientTraffic;
@@ -14,7 +15,6 @@ import dev.ritsem.client.internal.diagnostics.SearchResult;
 import dev.ritsem.service.console.OtherConsoles.Console;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -156,7 +156,7 @@ final class ClusterViews {
       boolean hasRates) {}
 
   CompletionStage<ClientsView> clients(HttpCall call) {
-    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    SearchedText search = new SearchedText(call.parameter("search").orElse(""));
     Comparator<ClientTraffic.Client> order =
         Comparator.comparingDouble(
             switch (call.parameter("sort").orElse("bytes")) {
@@ -174,7 +174,7 @@ final class ClusterViews {
                   Page.of(
                       call,
                       traffic.clients().stream()
-                          .filter(one -> one.toString().toLowerCase(Locale.ROOT).contains(search))
+                          .filter(one -> search.isIn(one.toString()))
                           .sorted(Comparator.comparing(ClusterViews::isBroker).thenComparing(order))
                           .toList());
               return new ClientsView(

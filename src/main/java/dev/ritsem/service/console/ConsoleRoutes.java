@@ -1,6 +1,7 @@
 package dev.ritsem.service.console;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.SearchedText;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpCall;
@@ -18,7 +19,6 @@ import dev.ritsem.wire.registryclient.SchemaDecoder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -172,7 +172,7 @@ public final class ConsoleRoutes {
 
   private static CompletionStage<Page<RecordedChange>> changes(
       HttpCall call, Supplier<List<RecordedChange>> history) {
-    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    SearchedText search = new SearchedText(call.parameter("search").orElse(""));
     List<RecordedChange> changes = new ArrayList<>(history.get());
     Collections.reverse(changes);
     return CompletableFuture.completedFuture(
@@ -182,11 +182,13 @@ public final class ConsoleRoutes {
                 .flatMap(change -> shown(call.access(), change))
                 .filter(
                     change ->
-                        "%s %s %s %s"
-                            .formatted(
-                                change.kind(), change.subject(), change.text(), change.client())
-                            .toLowerCase(Locale.ROOT)
-                            .contains(search))
+                        search.isIn(
+                            "%s %s %s %s"
+                                .formatted(
+                                    change.kind(),
+                                    change.subject(),
+                                    change.text(),
+                                    change.client())))
                 .toList()));
   }
 

@@ -1,11 +1,11 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.base.SearchedText;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ final class GroupViews {
   record GroupsView(int total, List<GroupRow> rows, List<String> missing) {}
 
   CompletionStage<GroupsView> list(HttpCall call) {
-    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    SearchedText search = new SearchedText(call.parameter("search").orElse(""));
     Comparator<GroupLag> order =
         switch (call.parameter("sort").orElse("seconds")) {
           case "name" -> Comparator.comparing(GroupLag::group);
@@ -67,7 +67,7 @@ final class GroupViews {
                   Page.of(
                       call,
                       all.groups().stream()
-                          .filter(group -> group.group().toLowerCase(Locale.ROOT).contains(search))
+                          .filter(group -> search.isIn(group.group()))
                           .flatMap(VisibleParts.groups(call))
                           .sorted(order)
                           .map(GroupRow::of)

@@ -1,5 +1,6 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.base.SearchedText;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -66,7 +66,7 @@ final class TopicViews {
       int impaired) {}
 
   CompletionStage<Page<TopicRow>> list(HttpCall call) {
-    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    SearchedText search = new SearchedText(call.parameter("search").orElse(""));
     boolean internal = call.parameter("internal").isPresent();
     @Nullable Comparator<TopicRow> order =
         switch (call.parameter("sort").orElse("name")) {
@@ -86,7 +86,7 @@ final class TopicViews {
               List<Topic> found =
                   known.topics().values().stream()
                       .filter(topic -> internal || !SystemTopics.isManagedByBrokers(topic.name()))
-                      .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(search))
+                      .filter(topic -> search.isIn(topic.name()))
                       .toList();
               if (order == null) {
                 // They are in order of their names: only the shown ones need their values.

@@ -1,6 +1,6 @@
 package dev.ritsem.wire.calls;
 
-import java.util.Locale;
+import dev.ritsem.base.LetterCase;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
@@ -36,6 +36,6 @@ public final class AclText {
   }
 
   public static String lower(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return LetterCase.lower(value.name()).replace('_', '-');
   }
 }

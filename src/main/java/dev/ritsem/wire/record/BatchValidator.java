@@ -1,6 +1,7 @@
 package dev.ritsem.wire.record;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -313,7 +313,7 @@ public final class BatchValidator {
 
   private static BatchRejected undecodable(Compression source, Exception failure) {
     Throwable cause = failure instanceof UncheckedIOException ? failure.getCause() : failure;
-    String codec = source.wireName().toUpperCase(Locale.ROOT);
+    String codec = LetterCase.upper(source.wireName());
     // "Too large" and not "invalid": a producer then splits the batch and tries its parts.
     return cause instanceof DecompressionLimitException
         ? new BatchRejected(ErrorCode.MESSAGE_TOO_LARGE, codec + ": " + failure.getMessage())

@@ -3,6 +3,7 @@ package dev.ritsem.wire.registryclient;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.limit.OperationLimit;
@@ -14,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -214,7 +214,7 @@ public final class SchemaDecoder {
 
   // Bytes that do not fit the schema make the libraries throw many kinds of exceptions.
   private Decoded decode(int id, ParsedSchema schema, ByteBuffer value) {
-    String format = schema.type().name().toLowerCase(Locale.ROOT);
+    String format = LetterCase.lower(schema.type().name());
     LimitedText text =
         new LimitedText(
             Math.min(

@@ -22,12 +22,12 @@ import com.squareup.wire.schema.internal.parser.ReservedElement;
 import com.squareup.wire.schema.internal.parser.RpcElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
+import dev.ritsem.base.LetterCase;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -239,7 +239,7 @@ final class ProtobufDescriptorReader {
       throw new IllegalArgumentException("'group' is not supported");
     }
     return field.getTypeName().isEmpty()
-        ? field.getType().name().replace("TYPE_", "").toLowerCase(Locale.ROOT)
+        ? LetterCase.lower(field.getType().name().replace("TYPE_", ""))
         : field.getTypeName();
   }
 

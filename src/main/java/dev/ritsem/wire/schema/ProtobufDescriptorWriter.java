@@ -25,10 +25,10 @@ import com.squareup.wire.schema.internal.parser.ReservedElement;
 import com.squareup.wire.schema.internal.parser.RpcElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
+import dev.ritsem.base.LetterCase;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -211,8 +211,7 @@ final class ProtobufDescriptorWriter {
     FieldDescriptorProto.Builder built =
         FieldDescriptorProto.newBuilder().setLabel(FieldDescriptorProto.Label.LABEL_OPTIONAL);
     if (ProtoType.get(type).isScalar()) {
-      return built.setType(
-          FieldDescriptorProto.Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)));
+      return built.setType(FieldDescriptorProto.Type.valueOf("TYPE_" + LetterCase.upper(type)));
     }
     String name = fullName(type, scope);
     return built

@@ -14,6 +14,7 @@ import com.squareup.wire.schema.internal.parser.ReservedElement;
 import com.squareup.wire.schema.internal.parser.RpcElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
+import dev.ritsem.base.LetterCase;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -133,9 +134,7 @@ final class ProtobufText {
     }
     options.addAll(options(field.getOptions()));
     line(
-        (label == null || label == Field.Label.ONE_OF
-                ? ""
-                : label.name().toLowerCase(Locale.ROOT) + ' ')
+        (label == null || label == Field.Label.ONE_OF ? "" : LetterCase.lower(label.name()) + ' ')
             + field.getType()
             + ' '
             + field.getName()

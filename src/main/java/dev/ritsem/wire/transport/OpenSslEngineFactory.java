@@ -1,5 +1,6 @@
 package dev.ritsem.wire.transport;
 
+import dev.ritsem.base.LetterCase;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
@@ -14,7 +15,6 @@ import java.security.interfaces.ECKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -131,8 +131,8 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
   }
 
   private static ClientAuth clientAuth(Map<String, ?> configs) {
-    return switch (String.valueOf(configs.get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG))
-        .toLowerCase(Locale.ROOT)) {
+    return switch (LetterCase.lower(
+        String.valueOf(configs.get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG)))) {
       case "required" -> ClientAuth.REQUIRE;
       case "requested" -> ClientAuth.OPTIONAL;
       default -> ClientAuth.NONE;
@@ -157,7 +157,7 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
   public static String describe(Throwable failure) {
     String message = String.valueOf(failure.getMessage());
     Matcher error = ERROR.matcher(message);
-    return error.matches() ? error.group(1).toLowerCase(Locale.ROOT).replace('_', ' ') : message;
+    return error.matches() ? LetterCase.lower(error.group(1)).replace('_', ' ') : message;
   }
 
   private static String text(Map<String, ?> configs, String name) {

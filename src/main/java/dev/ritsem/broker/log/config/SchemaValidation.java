@@ -1,7 +1,7 @@
 package dev.ritsem.broker.log.config;
 
+import dev.ritsem.base.LetterCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +97,7 @@ public record SchemaValidation(Part keys, Part values) {
       TopicSetting<String> level,
       TopicSetting<Boolean> confluent,
       TopicSetting<String> subjects) {
-    Level wanted = Level.valueOf(settings.of(level).toUpperCase(Locale.ROOT));
+    Level wanted = Level.valueOf(LetterCase.upper(settings.of(level)));
     return new Part(
         wanted == Level.NONE && settings.of(confluent) ? Level.ID : wanted,
         Subjects.of(settings.of(subjects)));

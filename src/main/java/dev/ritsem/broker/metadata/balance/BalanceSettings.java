@@ -1,10 +1,10 @@
 package dev.ritsem.broker.metadata.balance;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The settings of the balancer.
@@ -95,7 +95,7 @@ public record BalanceSettings(
 
   public static BalanceSettings of(Settings settings) {
     return new BalanceSettings(
-        Mode.valueOf(settings.get(BALANCE).toUpperCase(Locale.ROOT)),
+        Mode.valueOf(LetterCase.upper(settings.get(BALANCE))),
         Duration.ofMillis(settings.get(LOST_NODE_MS)),
         settings.get(BYTES_PER_SECOND),
         settings.get(EXCLUDED_TOPICS));

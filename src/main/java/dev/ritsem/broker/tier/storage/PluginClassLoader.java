@@ -1,5 +1,6 @@
 package dev.ritsem.broker.tier.storage;
 
+import dev.ritsem.base.LetterCase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ final class PluginClassLoader extends URLClassLoader {
   }
 
   private static boolean isJar(Path file) {
-    return file.toString().toLowerCase(Locale.ROOT).endsWith(".jar");
+    return LetterCase.lower(file.toString()).endsWith(".jar");
   }
 
   private static URL url(Path path) {

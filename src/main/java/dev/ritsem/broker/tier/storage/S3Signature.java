@@ -1,5 +1,6 @@
 package dev.ritsem.broker.tier.storage;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.Sha256;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ final class S3Signature {
       Instant now) {
     String time = TIME.format(now);
     Map<String, String> signed = new TreeMap<>();
-    headers.forEach((name, value) -> signed.put(name.toLowerCase(Locale.ROOT), value.trim()));
+    headers.forEach((name, value) -> signed.put(LetterCase.lower(name), value.trim()));
     signed.put("host", host(uri));
     signed.put("x-amz-content-sha256", bodySha256);
     signed.put("x-amz-date", time);

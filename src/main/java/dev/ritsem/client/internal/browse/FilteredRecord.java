@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.ritsem.base.SearchedText;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.browse;
 
+import dev.ritsem.base.SearchedText;
 import dev.ritsem.client.internal.browse.FilteredRecord.Part;
 import java.math.BigDecimal;
 import java.time.DateTimeException;

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.client.admin.Health;
 import dev.ritsem.client.admin.Health.Node;
 import dev.ritsem.client.admin.Health.Problem;
@@ -407,7 +408,7 @@ public final class HealthRules {
   }
 
   private static String sentence(String text) {
-    return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+    return LetterCase.upper(text.substring(0, 1)) + text.substring(1);
   }
 
   private static void unknown(

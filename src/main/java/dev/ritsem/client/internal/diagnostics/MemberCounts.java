@@ -1,11 +1,11 @@
 package dev.ritsem.client.internal.diagnostics;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,7 +48,7 @@ public final class MemberCounts {
   }
 
   private static String typeOf(GroupLag group) {
-    return group.type().toLowerCase(Locale.ROOT);
+    return LetterCase.lower(group.type());
   }
 
   /** One request at a time, which ends at the first that yields nothing. */

@@ -1,7 +1,7 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.LetterCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -67,6 +67,6 @@ public enum NamedPermission {
   /** As options of commands are written. */
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return LetterCase.lower(name()).replace('_', '-');
   }
 }

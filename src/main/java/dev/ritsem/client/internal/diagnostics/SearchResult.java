@@ -1,9 +1,9 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.SearchedText;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -15,7 +15,7 @@ public record SearchResult(String kind, String name) {
   /** Topics, groups and nodes whose name contains a text; those that begin with it first. */
   public static List<SearchResult> find(
       ClusterState state, Collection<String> groups, String text) {
-    String wanted = text.toLowerCase(Locale.ROOT);
+    SearchedText wanted = new SearchedText(text);
     return Stream.of(
             state.topics().keySet().stream().map(name -> new SearchResult("topic", name)),
             groups.stream().map(name -> new SearchResult("group", name)),
@@ -25,15 +25,15 @@ public record SearchResult(String kind, String name) {
                         new SearchResult(
                             "node", "%s %s:%s".formatted(one.id(), one.host(), one.port()))))
         .flatMap(hits -> hits)
-        .filter(hit -> hit.lower().contains(wanted))
+        .filter(hit -> wanted.isIn(hit.name()))
         .sorted(
-            Comparator.comparing((SearchResult hit) -> !hit.lower().startsWith(wanted))
+            Comparator.comparing((SearchResult hit) -> !hit.beginsWith(text))
                 .thenComparingInt(hit -> hit.name().length())
                 .thenComparing(SearchResult::name))
         .toList();
   }
 
-  private String lower() {
-    return name.toLowerCase(Locale.ROOT);
+  private boolean beginsWith(String text) {
+    return name.regionMatches(/* ignoreCase= */ true, 0, text, 0, text.length());
   }
 }

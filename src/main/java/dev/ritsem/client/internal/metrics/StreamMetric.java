@@ -1,6 +1,6 @@
 package dev.ritsem.client.internal.metrics;
 
-import java.util.Locale;
+import dev.ritsem.base.LetterCase;
 
 /** The metrics of the client's streams. A constant's name determines the public meter name. */
 public enum StreamMetric {
@@ -52,7 +52,7 @@ public enum StreamMetric {
   }
 
   String meterName() {
-    return "ritsem.client." + name().toLowerCase(Locale.ROOT).replace('_', '.');
+    return "ritsem.client." + LetterCase.lower(name()).replace('_', '.');
   }
 
   Kind kind() {

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.transport;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.wire.transport.BrokerAddress;
@@ -8,7 +9,6 @@ import dev.ritsem.wire.transport.TransportOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.KafkaException;
@@ -77,7 +77,7 @@ public record PropertiesConnector(String servers, Map<String, String> properties
         .documentation(key.documentation)
         .rule(
             key.validator == null
-                ? "of type " + key.type.name().toLowerCase(Locale.ROOT)
+                ? "of type " + LetterCase.lower(key.type.name())
                 : key.validator.toString(),
             text -> isValid(key, text))
         .build();

@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.cluster;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
@@ -11,7 +12,6 @@ import dev.ritsem.broker.metadata.voter.VotersImage;
 import dev.ritsem.broker.server.Listener;
 import dev.ritsem.broker.server.SocketServerSettings;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -288,7 +288,7 @@ public record ClusterSettings(
     return Stream.concat(
             Stream.of(interBrokerListener(settings, listeners)),
             settings.get(INTER_BROKER_ACCEPTED).stream()
-                .filter(name -> !ofControllers.contains(name.toUpperCase(Locale.ROOT)))
+                .filter(name -> !ofControllers.contains(LetterCase.upper(name)))
                 .map(name -> named(INTER_BROKER_ACCEPTED, name, listeners)))
         .distinct()
         .toList();

@@ -3,6 +3,7 @@ package dev.ritsem.node.internal.feature;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
@@ -36,7 +37,6 @@ import dev.ritsem.wire.routing.LocalMetadata;
 import dev.ritsem.wire.routing.Retries;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -208,7 +208,7 @@ final class NodeServiceContext implements ServiceContext {
                 one ->
                     new TopicSettingChoice(
                         one.name(),
-                        one.type().name().toLowerCase(Locale.ROOT),
+                        LetterCase.lower(one.type().name()),
                         one.value(),
                         one.documentation(),
                         Objects.requireNonNull(TopicSettings.find(one.name())).rules()))

@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.memory;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
@@ -8,7 +9,6 @@ import dev.ritsem.broker.metrics.MetricTable;
 import dev.ritsem.broker.metrics.MetricsSource;
 import dev.ritsem.broker.metrics.RateMeter;
 import java.util.List;
-import java.util.Locale;
 
 /** The metrics of the memory budget. */
 public final class MemoryMetrics implements MetricsSource {
@@ -32,7 +32,7 @@ public final class MemoryMetrics implements MetricsSource {
                     List.of("use"),
                     MetricTable.Rows.<MemoryUse>searching(
                             () -> List.of(MemoryUse.values()),
-                            use -> List.of(use.name().toLowerCase(Locale.ROOT)))
+                            use -> List.of(LetterCase.lower(use.name())))
                         .changingWith(List::of))
                 .gauge(bean("DurableBytes"), budget::used));
   }

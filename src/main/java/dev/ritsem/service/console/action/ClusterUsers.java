@@ -1,11 +1,12 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.LetterCase;
+import dev.ritsem.base.SearchedText;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.http.HttpCall;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -63,20 +64,15 @@ record ClusterUsers(
     }
 
     private static String lower(Enum<?> value) {
-      return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+      return LetterCase.lower(value.name()).replace('_', '-');
     }
   }
 
   /** All users that have a password, a permission or a quota. */
   static CompletionStage<?> all(HttpCall call, UserCluster cluster) {
-    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    SearchedText search = new SearchedText(call.parameter("search").orElse(""));
     return read(cluster)
-        .thenApply(
-            users ->
-                users.names().stream()
-                    .filter(name -> name.toLowerCase(Locale.ROOT).contains(search))
-                    .map(users::find)
-                    .toList());
+        .thenApply(users -> users.names().stream().filter(search::isIn).map(users::find).toList());
   }
 
   /** One user, also one of whom nothing is known. */

@@ -1,9 +1,9 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.ShellWords;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
-import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -22,12 +22,12 @@ record Permission(AclOperation operation, ResourceType type, String option) {
     return new Permission(
         operation,
         ResourceType.CLUSTER,
-        "--cluster " + operation.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        "--cluster " + LetterCase.lower(operation.name()).replace('_', '-'));
   }
 
   /** The parameter with the name, as {@code topic}. */
   String parameter() {
-    return type.name().toLowerCase(Locale.ROOT);
+    return LetterCase.lower(type.name());
   }
 
   /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.wire.schema.UntrustedJson;
@@ -62,7 +63,7 @@ public record ConsumerBody(JsonNode json) {
 
   /** How a new consumer works. Both of the names that proxies have for its commits are known. */
   HttpConsumer.Options options() {
-    String format = json.path("format").asText("binary").toLowerCase(Locale.ROOT);
+    String format = LetterCase.lower(json.path("format").asText("binary"));
     String start = json.path("auto.offset.reset").asText("latest");
     if (!start.equals("earliest") && !start.equals("latest")) {
       throw HttpException.badRequest("auto.offset.reset must be earliest or latest, not " + start);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.browse.DecodedBytes;
 import dev.ritsem.wire.record.LogRecord;
@@ -17,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -169,7 +169,7 @@ public final class CloudEvents {
     for (RecordHeader header : record.headers()) {
       String text = text(header.value());
       if (text != null) {
-        headers.put(header.key().toLowerCase(Locale.ROOT), text);
+        headers.put(LetterCase.lower(header.key()), text);
       }
     }
     ByteBuffer value = record.value();
@@ -185,7 +185,7 @@ public final class CloudEvents {
   /** Whether a record has an attribute as a header that {@link #json} cannot show as text. */
   public static boolean hasUnreadableAttribute(LogRecord record) {
     return record.headers().stream()
-        .filter(header -> isAttribute(header.key().toLowerCase(Locale.ROOT)))
+        .filter(header -> isAttribute(LetterCase.lower(header.key())))
         .anyMatch(header -> header.value() != null && text(header.value()) == null);
   }
 

@@ -3,12 +3,12 @@ package dev.ritsem.service.rest.format;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonToken;
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.wire.schema.SchemaType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,7 @@ public enum EmbeddedFormat {
   /** The type of responses without records. */
   public static final String PLAIN_TYPE = "application/vnd.kafka.v2+json";
 
-  private final String type = typeOf(name().toLowerCase(Locale.ROOT));
+  private final String type = typeOf(LetterCase.lower(name()));
 
   /** The media type of bodies with such records. */
   String type() {
@@ -92,7 +92,7 @@ public enum EmbeddedFormat {
    * @throws HttpException if this node does not know it
    */
   public static EmbeddedFormat ofType(@Nullable String type) {
-    String plain = type == null ? "" : type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+    String plain = type == null ? "" : LetterCase.lower(type.split(";", 2)[0].strip());
     if (plain.equals(PLAIN_TYPE)) {
       return BINARY;
     }
@@ -115,7 +115,7 @@ public enum EmbeddedFormat {
 
   /** The schemas of a body whose records have some; null if they have none. */
   public static @Nullable SchemaType schemaOf(String type) {
-    String plain = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+    String plain = LetterCase.lower(type.split(";", 2)[0].strip());
     return switch (plain) {
       case TYPE_PREFIX + "avro" + SUFFIX -> SchemaType.AVRO;
       case TYPE_PREFIX + "jsonschema" + SUFFIX -> SchemaType.JSON;
@@ -131,7 +131,7 @@ public enum EmbeddedFormat {
    */
   public static EmbeddedFormat named(String name) {
     return Stream.of(values())
-        .filter(format -> format.name().toLowerCase(Locale.ROOT).equals(name))
+        .filter(format -> LetterCase.lower(format.name()).equals(name))
         .findFirst()
         .orElseThrow(
             () ->

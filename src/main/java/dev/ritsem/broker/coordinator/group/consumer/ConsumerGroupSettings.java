@@ -1,12 +1,12 @@
 package dev.ritsem.broker.coordinator.group.consumer;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.coordinator.group.type.GroupConfig;
 import dev.ritsem.broker.coordinator.group.type.MemberIntervals;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Settings of the consumer protocol (KIP-848).
@@ -88,7 +88,7 @@ public record ConsumerGroupSettings(
     return new ConsumerGroupSettings(
         settings.get(MAX_SIZE),
         settings.get(ASSIGNORS),
-        MigrationPolicy.valueOf(settings.get(MIGRATION_POLICY).toUpperCase(Locale.ROOT)),
+        MigrationPolicy.valueOf(LetterCase.upper(settings.get(MIGRATION_POLICY))),
         settings.get(REGEX_REFRESH_INTERVAL_MS));
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler.group;
 
+import dev.ritsem.base.LetterCase;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.type.GroupListing;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -8,7 +9,6 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.ResponseSender;
 import java.util.Collection;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -59,9 +59,8 @@ public final class ListGroupsHandler implements RequestHandler<ListGroupsRequest
     if (wanted.isEmpty()) {
       return text -> true;
     }
-    Set<String> lower =
-        wanted.stream().map(text -> text.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
-    return text -> lower.contains(text.toLowerCase(Locale.ROOT));
+    Set<String> lower = wanted.stream().map(LetterCase::lower).collect(Collectors.toSet());
+    return text -> lower.contains(LetterCase.lower(text));
   }
 
   private static ListedGroup line(GroupListing group) {

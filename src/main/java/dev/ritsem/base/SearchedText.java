@@ -1,16 +1,16 @@
-package dev.ritsem.client.internal.browse;
+package dev.ritsem.base;
 
 /**
  * A text that is searched in others, ignoring case, in linear time (Knuth, Morris and Pratt).
  * {@link String#contains} and {@link String#toLowerCase} both take quadratic time on some input.
  */
-final class SearchedText {
+public final class SearchedText {
   private final int[] codePoints;
 
   /** For each length of a partial match, that of the next shorter one that ends at its end. */
   private final int[] fallbacks;
 
-  SearchedText(String text) {
+  public SearchedText(String text) {
     codePoints = text.codePoints().map(SearchedText::folded).toArray();
     fallbacks = new int[codePoints.length];
     for (int length = 2; length < codePoints.length; length++) {
@@ -18,7 +18,8 @@ final class SearchedText {
     }
   }
 
-  boolean isIn(String text) {
+  /** Whether a text contains this one. All contain the empty text. */
+  public boolean isIn(String text) {
     int matched = 0;
     int index = 0;
     while (matched < codePoints.length && index < text.length()) {

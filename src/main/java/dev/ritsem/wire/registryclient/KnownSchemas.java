@@ -1,5 +1,6 @@
 package dev.ritsem.wire.registryclient;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.ParsedSchema;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +22,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schemas of a registry that readers of records need. They are read one after the other, and
- * stay in a cache. A reader waits for the registry only as long as it responds quickly.
- * Thread-safe.
+ * The schemas of a registry that readers of records need. Those of an account are read one after
+ * the other, accounts take turns, and all share a cache. An account waits for the registry only as
+ * long as its schemas come quickly. Thread-safe.
  */
 final class KnownSchemas {
+  /** An account uses one at a time, so that another is served whatever its schemas cost. */
+  static final int THREADS = 2;
+
+  /** Schemas that wait to be read. An account may have an equal share, or the minimum. */
   private static final int WANTED_MAX = 1_000;
+
+  private static final int WANTED_SHARE_MIN = 50;
 
   /** After a wait was in vain, none follows for this time. */
   private static final long NO_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -44,28 +52,46 @@ final class KnownSchemas {
    *
    * @param length of its texts
    * @param isUnavailable whether the registry failed to say if the schema exists
+   * @param onlyFor the account for which this is true; null for all
    */
   record Schema(
       @Nullable ParsedSchema parsed,
       String problem,
       long untilNanos,
       long length,
-      boolean isUnavailable) {}
+      boolean isUnavailable,
+      @Nullable String onlyFor) {}
+
+  /** What one account waits for. Guarded by the {@link KnownSchemas}. */
+  private static final class Backlog {
+    private final String account;
+
+    /** Schemas to read, the oldest first. */
+    private final Map<Integer, CompletableFuture<Void>> wanted = new LinkedHashMap<>();
+
+    /** Whether the first of them is being read, or waits for its turn. */
+    private boolean isReading;
+
+    private long noWaitUntilNanos;
+
+    private Backlog(String account, long nowNanos) {
+      this.account = account;
+      this.noWaitUntilNanos = nowNanos;
+    }
+
+    private boolean mayWait(long nowNanos) {
+      return nowNanos - noWaitUntilNanos >= 0;
+    }
+  }
 
   private final Source source;
   private final SchemaCache<Integer, Schema> schemas;
-  private final Executor reading;
+  private final FairExecutor reading;
   private final Duration wait;
   private final Clock clock;
 
-  /** Schemas to read, the oldest first. Guarded by this. */
-  private final Map<Integer, CompletableFuture<Void>> wanted = new LinkedHashMap<>();
-
-  /** Whether the first of them is being read. Guarded by this. */
-  private boolean isReading;
-
-  /** Guarded by this. */
-  private long noWaitUntilNanos;
+  /** By account. Guarded by this. */
+  private final Map<String, Backlog> backlogs = new HashMap<>();
 
   /**
    * @param bytesMax of the cache
@@ -74,89 +100,108 @@ final class KnownSchemas {
   KnownSchemas(Source source, long bytesMax, Executor reading, Duration wait, Clock clock) {
     this.source = source;
     this.schemas = new SchemaCache<>(bytesMax);
-    this.reading = reading;
+    this.reading = FairExecutor.inOrder(reading, THREADS);
     this.wait = wait;
     this.clock = clock;
-    this.noWaitUntilNanos = clock.nanoTime();
   }
 
   /** Null if it has to be read. */
-  @Nullable Schema find(int id) {
+  @Nullable Schema find(String account, int id) {
     Schema schema = schemas.find(id);
-    boolean isOver =
-        schema != null && schema.parsed() == null && clock.nanoTime() - schema.untilNanos() >= 0;
-    return isOver ? null : schema;
+    if (schema == null || schema.parsed() != null) {
+      return schema;
+    }
+    boolean applies = schema.onlyFor() == null || account.equals(schema.onlyFor());
+    return applies && clock.nanoTime() - schema.untilNanos() < 0 ? schema : null;
   }
 
   /** Requests schemas. The stage completes, without failure, when it is worth to decode again. */
-  synchronized CompletionStage<Void> read(Collection<Integer> ids) {
+  synchronized CompletionStage<Void> read(String account, Collection<Integer> ids) {
+    long now = clock.nanoTime();
+    backlogs.values().removeIf(one -> one.wanted.isEmpty() && one.mayWait(now));
+    Backlog backlog = backlogs.computeIfAbsent(account, first -> new Backlog(account, now));
+    int share = Math.max(WANTED_SHARE_MIN, WANTED_MAX / backlogs.size());
     List<CompletableFuture<Void>> awaited = new ArrayList<>();
     for (int id : ids) {
-      if (wanted.containsKey(id) || wanted.size() < WANTED_MAX) {
-        awaited.add(wanted.computeIfAbsent(id, one -> new CompletableFuture<>()));
+      if (backlog.wanted.containsKey(id) || backlog.wanted.size() < share) {
+        awaited.add(backlog.wanted.computeIfAbsent(id, one -> new CompletableFuture<>()));
       }
     }
-    readNext();
-    if (clock.nanoTime() - noWaitUntilNanos < 0) {
+    readNext(backlog);
+    if (!backlog.mayWait(now)) {
       return CompletableFuture.completedFuture(null);
     }
     return CompletableFuture.allOf(awaited.toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> true)
         .completeOnTimeout(false, wait.toMillis(), TimeUnit.MILLISECONDS)
-        .thenAccept(inTime -> waited(inTime));
+        .thenAccept(inTime -> waited(backlog, inTime));
   }
 
-  private synchronized void waited(boolean inTime) {
+  private synchronized void waited(Backlog backlog, boolean inTime) {
     if (!inTime) {
-      noWaitUntilNanos = clock.nanoTime() + NO_WAIT_NANOS;
+      backlog.noWaitUntilNanos = clock.nanoTime() + NO_WAIT_NANOS;
     }
   }
 
-  private synchronized void readNext() {
-    if (!isReading && !wanted.isEmpty()) {
-      isReading = true;
-      int id = wanted.keySet().iterator().next();
-      reading.execute(() -> read(id));
+  private synchronized void readNext(Backlog backlog) {
+    if (!backlog.isReading && !backlog.wanted.isEmpty()) {
+      backlog.isReading = true;
+      int id = backlog.wanted.keySet().iterator().next();
+      reading.place(backlog.account).execute(() -> finish(backlog, id, findOrRead(backlog, id)));
     }
   }
 
   // A schema that is not valid makes the libraries throw many kinds of exceptions and errors.
-  private void read(int id) {
+  private Schema findOrRead(Backlog backlog, int id) {
+    Schema readForAnother = find(backlog.account, id);
+    if (readForAnother != null && !readForAnother.isUnavailable()) {
+      return readForAnother;
+    }
     try {
       SchemaLookup.Parsed read = source.read(id);
-      finish(List.of(id), new Schema(read.schema(), "", 0, read.length(), false));
+      return new Schema(read.schema(), "", 0, read.length(), false, null);
     } catch (FileNotFoundException e) {
-      finish(List.of(id), failed(reason(e), false));
+      return failed(reason(e), false, null);
     } catch (RuntimeException | Error e) {
       HeapExhaustion.report(e);
-      finish(List.of(id), failed("the schema cannot be used: " + reason(e), false));
+      return failed("the schema cannot be used: " + reason(e), false, null);
     } catch (IOException | InterruptedException e) {
-      // The others would wait for the same.
-      finish(null, failed(reason(e), true));
+      return failed(reason(e), true, null);
     }
   }
 
-  private Schema failed(String problem, boolean isUnavailable) {
+  private Schema failed(String problem, boolean isUnavailable, @Nullable String onlyFor) {
     return new Schema(
-        null, problem, clock.nanoTime() + RETRY_NANOS, problem.length(), isUnavailable);
+        null, problem, clock.nanoTime() + RETRY_NANOS, problem.length(), isUnavailable, onlyFor);
   }
 
   /**
-   * Keeps what was read.
-   *
-   * @param ids null for all that are wanted
+   * Keeps what was read. If the registry is unavailable, the account's other schemas would wait for
+   * the same. They fail only for that account, because its schema may be the cause.
    */
-  private void finish(@Nullable List<Integer> ids, Schema schema) {
+  private void finish(Backlog backlog, int id, Schema schema) {
     List<CompletableFuture<Void>> done = new ArrayList<>();
     synchronized (this) {
-      for (int id : ids == null ? List.copyOf(wanted.keySet()) : ids) {
-        schemas.add(id, schema, schema.length());
-        done.add(Objects.requireNonNull(wanted.remove(id)));
+      keep(id, schema);
+      done.add(Objects.requireNonNull(backlog.wanted.remove(id)));
+      if (schema.isUnavailable()) {
+        Schema skipped = failed(schema.problem(), true, backlog.account);
+        backlog.wanted.keySet().forEach(other -> keep(other, skipped));
+        done.addAll(backlog.wanted.values());
+        backlog.wanted.clear();
       }
-      isReading = false;
-      readNext();
+      backlog.isReading = false;
+      readNext(backlog);
     }
     done.forEach(one -> one.complete(null));
+  }
+
+  /** A schema that was read for another account meanwhile stays. */
+  private synchronized void keep(int id, Schema schema) {
+    Schema known = schemas.find(id);
+    if (known == null || known.parsed() == null) {
+      schemas.add(id, schema, schema.length());
+    }
   }
 
   /** The start of what a library says, which can be megabytes. */

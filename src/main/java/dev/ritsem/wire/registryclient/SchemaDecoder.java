@@ -48,6 +48,9 @@ public final class SchemaDecoder {
 
   private final KnownSchemas schemas;
 
+  /** In whose turns schemas are read. */
+  private final String account;
+
   /**
    * Whether values that begin like those of a registry are such. Without a registry in the settings
    * they may be numbers, and stay as they are if no schema fits.
@@ -76,6 +79,7 @@ public final class SchemaDecoder {
   SchemaDecoder(KnownSchemas schemas, boolean certain) {
     this(
         schemas,
+        "",
         certain,
         null,
         false,
@@ -84,6 +88,7 @@ public final class SchemaDecoder {
 
   private SchemaDecoder(
       KnownSchemas schemas,
+      String account,
       boolean certain,
       @Nullable ReaderPermissions permissions,
       boolean standard,
@@ -92,6 +97,7 @@ public final class SchemaDecoder {
     this.standard = standard;
     this.permissions = permissions;
     this.schemas = schemas;
+    this.account = account;
     this.certain = certain;
   }
 
@@ -105,7 +111,11 @@ public final class SchemaDecoder {
       SchemaLookup registry, boolean certain, Duration wait, long cacheBytes, Clock clock) {
     return new SchemaDecoder(
         new KnownSchemas(
-            registry::read, cacheBytes, IdleThreads.of("ritsem-schemas", 1), wait, clock),
+            registry::read,
+            cacheBytes,
+            IdleThreads.of("ritsem-schemas", KnownSchemas.THREADS),
+            wait,
+            clock),
         certain);
   }
 
@@ -156,17 +166,22 @@ public final class SchemaDecoder {
    */
   public SchemaDecoder forReader(RemoteRegistry registry, Clock clock) {
     return new SchemaDecoder(
-        schemas, certain, new ReaderPermissions(registry, clock), standard, jsonBytesMax);
+        schemas, account, certain, new ReaderPermissions(registry, clock), standard, jsonBytesMax);
+  }
+
+  /** The same for an account, which takes turns with others when schemas have to be read. */
+  public SchemaDecoder forAccount(String name) {
+    return new SchemaDecoder(schemas, name, certain, permissions, standard, jsonBytesMax);
   }
 
   /** The same for programs: see {@link ParsedSchema#writeStandardJson}. */
   public SchemaDecoder inStandardJson() {
-    return new SchemaDecoder(schemas, certain, permissions, true, jsonBytesMax);
+    return new SchemaDecoder(schemas, account, certain, permissions, true, jsonBytesMax);
   }
 
   /** The same for a process that decodes one value at a time, which may therefore be larger. */
   public SchemaDecoder forTool() {
-    return new SchemaDecoder(schemas, certain, permissions, standard, JSON_BYTES_MAX);
+    return new SchemaDecoder(schemas, account, certain, permissions, standard, JSON_BYTES_MAX);
   }
 
   /**
@@ -186,7 +201,7 @@ public final class SchemaDecoder {
   }
 
   private Decoded decode(int id, ByteBuffer bytes, Collection<Integer> missing) {
-    KnownSchemas.Schema schema = schemas.find(id);
+    KnownSchemas.Schema schema = schemas.find(account, id);
     if (schema == null) {
       return notKnown(id, missing);
     }
@@ -241,7 +256,8 @@ public final class SchemaDecoder {
   public CompletionStage<Void> read(Collection<Integer> ids) {
     List<Integer> wanted = List.copyOf(ids);
     CompletionStage<Void> read =
-        schemas.read(wanted.stream().filter(id -> schemas.find(id) == null).toList());
+        schemas.read(
+            account, wanted.stream().filter(id -> schemas.find(account, id) == null).toList());
     ReaderPermissions reader = permissions;
     return reader == null
         ? read
@@ -249,7 +265,7 @@ public final class SchemaDecoder {
   }
 
   private boolean exists(int id) {
-    KnownSchemas.Schema schema = schemas.find(id);
+    KnownSchemas.Schema schema = schemas.find(account, id);
     return schema != null && schema.parsed() != null;
   }
 }

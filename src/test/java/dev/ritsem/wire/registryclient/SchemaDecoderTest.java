@@ -18,6 +18,7 @@ import dev.ritsem.wire.schema.InvalidSchemaException;
 import dev.ritsem.wire.schema.SchemaType;
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,9 +33,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.avro.Conversions;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
@@ -420,6 +423,61 @@ class SchemaDecoderTest {
     assertThat(held).hasSize(1);
     held.remove(0).run();
     assertThat(decode(decoder, value(1, '1')).json()).isEqualTo("1");
+  }
+
+  @Test
+  void anAccountDoesNotWaitForTheSchemasOfAnother() {
+    List<Runnable> held = new ArrayList<>();
+    SchemaDecoder all =
+        decoder(id -> anyJson(), held::add, Duration.ofMinutes(1), new ManualClock(0));
+    var unused = all.forAccount("eve").read(IntStream.rangeClosed(1, 2_000).boxed().toList());
+    SchemaDecoder sam = all.forAccount("sam");
+
+    // Eve wants the first too, as her last.
+    CompletionStage<Void> read = sam.read(List.of(1_000, 5_000));
+    for (int turn = 0; turn < 4; turn++) {
+      held.remove(0).run();
+    }
+
+    assertThat(read.toCompletableFuture()).isCompleted();
+    assertThat(sam.decode(ByteBuffer.wrap(value(5_000, '1')), new HashSet<>()))
+        .isEqualTo(new Decoded(5_000, "json", "1", ""));
+  }
+
+  @Test
+  void anAccountWaitsAlthoughAnotherHasWaitedInVain() {
+    SchemaDecoder all =
+        decoder(id -> anyJson(), task -> {}, Duration.ofSeconds(1), new ManualClock(0));
+    all.forAccount("eve").read(List.of(1)).toCompletableFuture().join();
+
+    assertThat(all.forAccount("sam").read(List.of(2)).toCompletableFuture()).isNotDone();
+    assertThat(all.forAccount("eve").read(List.of(3)).toCompletableFuture()).isCompleted();
+  }
+
+  @Test
+  void aFailureOfOneAccountLeavesTheSchemasOfAnotherAvailable() {
+    List<Runnable> held = new ArrayList<>();
+    SchemaDecoder all =
+        decoder(
+            id -> {
+              if (id == 1) {
+                throw new IOException("no response");
+              }
+              return anyJson();
+            },
+            held::add,
+            Duration.ofMinutes(1),
+            new ManualClock(0));
+    SchemaDecoder eve = all.forAccount("eve");
+    var unused = eve.read(List.of(1, 2));
+    held.remove(0).run();
+    assertThat(decode(eve, value(2, '1')).problem()).isEqualTo("no response");
+
+    SchemaDecoder sam = all.forAccount("sam");
+    unused = sam.read(List.of(2));
+    List.copyOf(held).forEach(Runnable::run);
+
+    assertThat(decode(sam, value(2, '1')).json()).isEqualTo("1");
   }
 
   @Test

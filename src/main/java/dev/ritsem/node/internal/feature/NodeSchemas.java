@@ -28,17 +28,18 @@ final class NodeSchemas {
     Optional<SchemaDecoder> other =
         SchemaDecoder.of(SchemaSettings.given(node.settings()), cacheBytes, node.clock());
     if (other.isPresent()) {
-      return user -> other.get();
+      return user -> other.get().forAccount(user.account());
     }
     BrokerClient brokers = node.cluster().brokers();
     BrokerId self = node.nodeId();
     SchemaDecoder all =
         SchemaDecoder.of(new RemoteRegistry(brokers, self), WAIT, cacheBytes, node.clock());
-    return user ->
-        user.isControlled()
-            ? all.forReader(
-                new RemoteRegistry(new UserBrokers(brokers, self, user, "http"), self),
-                node.clock())
-            : all;
+    return user -> {
+      SchemaDecoder own = all.forAccount(user.account());
+      return user.isControlled()
+          ? own.forReader(
+              new RemoteRegistry(new UserBrokers(brokers, self, user, "http"), self), node.clock())
+          : own;
+    };
   }
 }

@@ -19,6 +19,9 @@ final class PatternSize {
   /** Each use of a Unicode class has its own table. Repetitions share it. */
   private static final int UNICODE_CLASS_SIZE = 30;
 
+  /** Ignoring the case of so many characters of a range takes as long as compiling one. */
+  private static final int FOLDED_CHARACTERS_PER_SIZE = 100;
+
   /** These match nothing, so a repetition behind them applies to what precedes them. */
   private static final Pattern NO_ATOM = Pattern.compile("\\(\\?[a-zA-Z-]*\\)|\\\\Q\\\\E|[*+?]");
 
@@ -32,7 +35,7 @@ final class PatternSize {
   private PatternSize() {}
 
   /**
-   * The reason why a pattern is too large; empty if it is not.
+   * The reason why a pattern is too large, or would never compile; empty if it is fine.
    *
    * @param sizeMax in matched characters with all repetitions expanded
    */
@@ -43,13 +46,31 @@ final class PatternSize {
     if (regex.contains("-[:")) {
       return "ambiguous: escape the hyphen before the named class";
     }
+    FoldedRanges folded = folded(regex);
+    if (folded.isEndless()) {
+      return "case cannot be ignored for U+1C80 to U+1C88: leave them out, also of ranges";
+    }
     long size =
         expandedSize(regex, sizeMax)
+            + folded.characters() / FOLDED_CHARACTERS_PER_SIZE
             + UNICODE_CLASS_SIZE * UNICODE_CLASS.matcher(regex).results().count();
     long groups = regex.chars().filter(c -> c == '(').count();
     return size > sizeMax || groups * size > GROUPS_TIMES_SIZE_MAX
         ? "too large once repetitions and nesting are expanded"
         : "";
+  }
+
+  private static FoldedRanges folded(String regex) {
+    FoldedRanges folded = new FoldedRanges();
+    if (FoldedRanges.ignoresCase(regex)) {
+      folded.addCharacters(regex);
+      for (int i = 0; i < regex.length(); i = endOfAtom(regex, i) + 1) {
+        if (regex.charAt(i) == '[') {
+          folded.addRanges(regex.substring(i, Math.min(endOfClass(regex, i), regex.length())));
+        }
+      }
+    }
+    return folded;
   }
 
   /** Stops as soon as it exceeds the maximum. */

@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,6 +60,52 @@ class ClientPatternTest {
       })
   void noSyntaxHidesARepetition(String regex) {
     assertThat(PatternSize.tooLarge(regex, 100_000)).isNotEmpty();
+  }
+
+  /** The library would never return from compiling these. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(?i)\u1c80",
+        "(?si:a\\x{001C88})",
+        "(?i)\\Q\\\u1c84\\E",
+        "(?i)\\Q[\\E\\x{1c81}",
+        "(?i)[\\x{1c82}]",
+        "(?i)[^\\x00-\\x{ffff}]",
+        "(?i)[]-\u4e00]",
+        "(?i)[a-c\\--\u4e00]",
+        "(?i)[\\x{1c88}-\\x{1c89}]",
+        "(?i)[\\102-\\x{10ffff}]",
+        "(?i)[\\x42-\\x{10ffff}]",
+        "(?i)[A-\\x{1044e}]"
+      })
+  void lettersWhoseCaseCannotBeIgnoredAreRefused(String regex) {
+    assertThat(PatternSize.tooLarge(regex, ClientPattern.SIZE_MAX)).contains("U+1C80");
+  }
+
+  /** The first has all other characters, in case a new library or JDK has more such letters. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(?i)[\\x00-\\x{1c7f}\\x{1c89}-\\x{10ffff}]",
+        "(?i)[\\x00-\\x{10ffff}]",
+        "(?i)[^x]",
+        "(?i)\\p{L}",
+        "(?i)a|orders-\u4e00",
+        "(?i)[a-z\u4e00-\u9fa5]",
+        "(?-i)[A-\u1c80]"
+      })
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void otherPatternsMayIgnoreCase(String regex) {
+    assertThat(select(regex, "A")).containsExactly("A");
+  }
+
+  @Test
+  void rangesCountWhereCaseIsIgnored() {
+    String ranges = "[" + "\u2000-\ud000".repeat(1_000) + "]";
+
+    assertThat(PatternSize.tooLarge(ranges, ClientPattern.SIZE_MAX)).isEmpty();
+    assertThat(PatternSize.tooLarge("(?i)" + ranges, ClientPattern.SIZE_MAX)).isNotEmpty();
   }
 
   @Test

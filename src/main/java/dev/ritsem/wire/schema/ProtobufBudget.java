@@ -1,6 +1,7 @@
 package dev.ritsem.wire.schema;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -161,22 +162,17 @@ final class ProtobufBudget {
           "the value is nested more than %s levels deep".formatted(DEPTH_MAX));
     }
     add(sizeOf(type));
-    if (type.equals(Any.getDescriptor())) {
-      addPacked(Any.parseFrom(in), depth);
-      return;
-    }
+    Any.Builder any = type.equals(Any.getDescriptor()) ? Any.newBuilder() : null;
     Set<FieldDescriptor> missing = required(type);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      FieldDescriptor field = field(type, WireFormat.getTagFieldNumber(tag));
+      FieldDescriptor field = field(type, tag);
       int wireType = WireFormat.getTagWireType(tag);
       if (wireType == WireFormat.WIRETYPE_START_GROUP
           || wireType == WireFormat.WIRETYPE_END_GROUP) {
         throw new IOException("the value has a group, which is not supported");
       }
-      if (field != null && wireType == field.getLiteType().getWireType()) {
-        missing.remove(field);
-      }
       if (field != null) {
+        missing.remove(field);
         addNames(field, 1);
       }
       if (field != null && isEnum(field) && wireType == WireFormat.WIRETYPE_VARINT) {
@@ -184,6 +180,12 @@ final class ProtobufBudget {
       } else if (field == null || wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         add(field == null ? MESSAGE_BYTES : SCALAR_BYTES);
         in.skipField(tag);
+      } else if (any != null) {
+        ByteString content = in.readBytes();
+        add(SCALAR_BYTES + content.size());
+        any.setField(
+            field,
+            field.getNumber() == Any.TYPE_URL_FIELD_NUMBER ? content.toStringUtf8() : content);
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
         int outer = in.pushLimit(in.readRawVarint32());
         addMessage(field.getMessageType(), in, depth + 1, pathLength + field.getName().length());
@@ -201,6 +203,9 @@ final class ProtobufBudget {
         addNames(field, field.isPackable() ? length : 0);
         add(field.isPackable() ? (long) SCALAR_BYTES * length : SCALAR_BYTES + length);
       }
+    }
+    if (any != null) {
+      addPacked(any.build(), depth);
     }
     missing.forEach(
         field -> add(MISSING_FIELD_BYTES + 2 * (pathLength + field.getName().length())));
@@ -225,19 +230,27 @@ final class ProtobufBudget {
   }
 
   private void addPacked(Any any, int depth) throws IOException {
-    add(any.getSerializedSize());
     Descriptor type = types.find(any.getTypeUrl().substring(any.getTypeUrl().lastIndexOf('/') + 1));
     if (type != null) {
       addMessage(type, any.getValue().newCodedInput(), depth + 1, 0);
     }
   }
 
-  private @Nullable FieldDescriptor field(Descriptor type, int number) {
+  /** Null for what becomes an unknown field, as a declared one does with another wire type. */
+  private @Nullable FieldDescriptor field(Descriptor type, int tag) {
+    int number = WireFormat.getTagFieldNumber(tag);
+    int wireType = WireFormat.getTagWireType(tag);
     ExtensionRegistry.ExtensionInfo extension =
         type.isExtensionNumber(number)
             ? extensions.findImmutableExtensionByNumber(type, number)
             : null;
-    return extension == null ? type.findFieldByNumber(number) : extension.descriptor;
+    FieldDescriptor field =
+        extension == null ? type.findFieldByNumber(number) : extension.descriptor;
+    boolean fits =
+        field != null
+            && (wireType == field.getLiteType().getWireType()
+                || (field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED));
+    return fits ? field : null;
   }
 
   private void add(long more) {

@@ -21,6 +21,9 @@ final class ProtobufOptions {
   /** Of all options of a file. A list of extension ranges repeats its options for each. */
   private static final long CHARACTERS_MAX = 4_000_000;
 
+  /** What the objects of even the shortest option take. */
+  private static final int CHARACTERS_PER_OPTION = 100;
+
   private final ExtensionRegistry extensions;
   private final long messageBytes;
   private final long constantBytes;
@@ -49,7 +52,9 @@ final class ProtobufOptions {
               : option.getName();
       // In a descriptor each member of a list has the name.
       characters +=
-          name.length() * (1 + value.chars().filter(c -> c == ',').count()) + value.length();
+          CHARACTERS_PER_OPTION
+              + name.length() * (1 + value.chars().filter(c -> c == ',').count())
+              + value.length();
       if (characters > CHARACTERS_MAX) {
         throw new SchemaLimitException("its options are too long once each range has its own");
       }

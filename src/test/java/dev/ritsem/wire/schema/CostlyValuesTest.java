@@ -76,6 +76,41 @@ class CostlyValuesTest {
   }
 
   @Test
+  void shortOptionsOfManyRangesAreRefused() {
+    String text =
+        "message M { extensions %s [%s]; }"
+            .formatted(each(300, ",", i -> "" + (i + 1)), each(300, ",", i -> "a=1"));
+
+    assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, text))
+        .hasMessageContaining("options are too long");
+  }
+
+  @Test
+  void theFieldsOfAnAnyAreCheckedLikeOthers() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.PROTOBUF,
+            "import 'google/protobuf/any.proto'; message M { optional google.protobuf.Any a = 1; }");
+
+    assertThat(schema.problemOf(hex("000a021b1c"))).contains("group");
+    // 400,000 bytes of unknown fields.
+    assertThat(schema.problemOf(hex("000a80b518" + "1800".repeat(200_000)))).contains("memory");
+  }
+
+  @Test
+  void aFieldWithTheWrongWireTypeCountsAsUnknown() throws Exception {
+    ParsedSchema schema =
+        parse(SchemaType.PROTOBUF, "message M { optional string s = 1; repeated int32 n = 2; }");
+
+    assertThat(schema.problemOf(hex("00" + "0800".repeat(200_000)))).contains("memory");
+    assertThat(schema.problemOf(hex("00" + "120100".repeat(200_000)))).as("packed").isEmpty();
+  }
+
+  private static ByteBuffer hex(String digits) {
+    return ByteBuffer.wrap(HexFormat.of().parseHex(digits));
+  }
+
+  @Test
   void avroJsonOfManyElementsIsTooLarge() throws Exception {
     ParsedSchema schema =
         parse(SchemaType.AVRO, "{'type':'array','items':{'type':'map','values':'int'}}");

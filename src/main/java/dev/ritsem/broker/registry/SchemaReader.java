@@ -44,6 +44,19 @@ record SchemaReader(RegistryState state) {
   }
 
   /**
+   * Checks the memory of a schema that is about to be registered.
+   *
+   * @throws RegistryException if it takes too much
+   */
+  void checkWeight(String context, SchemaContent content, ParsedSchema parsed) {
+    try {
+      parsed.type().checkWeight(parsed, content.text(), references(context, content));
+    } catch (InvalidSchemaException e) {
+      throw RegistryException.badSchema(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
    * All schemas that one uses; each comes after those that it uses itself.
    *
    * @throws RegistryException if one is missing

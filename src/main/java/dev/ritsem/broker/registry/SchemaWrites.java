@@ -146,6 +146,8 @@ final class SchemaWrites {
         checkNew(session, parsed, comparison);
       }
     }
+    new SchemaReader(session.state())
+        .checkWeight(SubjectName.of(proposal.subject()).context(), content, parsed);
     Registration registration =
         new Registration(
             proposal.subject(),

@@ -115,8 +115,23 @@ public enum SchemaType {
     };
   }
 
+  /**
+   * Checks the memory of a schema that is about to be registered. {@link #parse} checks only what
+   * the texts tell, so that schemas that are stored already stay readable.
+   *
+   * @throws InvalidSchemaException if it takes too much
+   */
+  public void checkWeight(ParsedSchema parsed, String text, List<ReferencedSchema> references)
+      throws InvalidSchemaException {
+    checkWeight(weight(parsed, text, references));
+  }
+
   void checkWeight(String text, List<ReferencedSchema> references) throws InvalidSchemaException {
-    if (weight(text, references) > WEIGHT_MAX) {
+    checkWeight(weight(text, references));
+  }
+
+  private static void checkWeight(long weight) throws InvalidSchemaException {
+    if (weight > WEIGHT_MAX) {
       throw new InvalidSchemaException(
           String.format(
               Locale.ROOT,

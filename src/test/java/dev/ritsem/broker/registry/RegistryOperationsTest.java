@@ -2,6 +2,8 @@ package dev.ritsem.broker.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +71,25 @@ class RegistryOperationsTest {
         .contains("42209");
     assertThat(registry.put("/config", "{\"a\":" + text + "}")).startsWith("200 ");
     assertThat(registry.put("/config", "{\"b\":" + text + "}")).contains("42209");
+  }
+
+  @Test
+  void aSchemaThatGrowsTooMuchWhenParsedIsNotRegistered() {
+    String schema =
+        """
+        {"$schema":"https://json-schema.org/draft/2020-12/schema","description":"%s",
+         "$defs":{"a":{"properties":{%s}}},"prefixItems":[%strue]}"""
+            .formatted(
+                "[".repeat(350_000),
+                IntStream.range(0, 385)
+                    .mapToObj("\"p%s\":true"::formatted)
+                    .collect(Collectors.joining(",")),
+                "{\"$ref\":\"#/$defs/a\",\"unevaluatedProperties\":false},".repeat(1_290));
+    String body = "{\"schemaType\":\"JSON\"," + RegistryInMemory.body(schema).substring(1);
+
+    assertThat(registry.post("/subjects/rides-value/versions", body))
+        .startsWith("422 ")
+        .contains("bytes of memory");
   }
 
   @Test

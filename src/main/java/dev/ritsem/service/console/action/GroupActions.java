@@ -24,6 +24,9 @@ final class GroupActions {
   /** The offsets of 10,000 partitions. */
   private static final int BODY_BYTES_MAX = 1 << 20;
 
+  /** Maps search partitions with equal hashes one by one. Numbered topics have a few dozen. */
+  private static final int EQUAL_HASHES_MAX = 250;
+
   private static final String GROUP = "/api/groups/{group}";
 
   private GroupActions() {}
@@ -55,14 +58,19 @@ final class GroupActions {
   private static CompletionStage<Outcome> setOffsets(HttpCall call, UserCluster cluster) {
     String group = call.part("group");
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    Map<Integer, Integer> hashes = new HashMap<>();
     for (JsonNode one : ActionBody.of(call).json().path("offsets")) {
       long offset = one.path("to").asLong(-1);
       if (offset < 0) {
         throw HttpException.badRequest("An offset must be a non-negative number.");
       }
-      offsets.put(
-          new TopicPartition(one.path("topic").asText(), one.path("partition").asInt()),
-          new OffsetAndMetadata(offset));
+      TopicPartition partition =
+          new TopicPartition(one.path("topic").asText(), one.path("partition").asInt());
+      if (hashes.merge(partition.hashCode(), 1, Integer::sum) > EQUAL_HASHES_MAX) {
+        throw HttpException.badRequest(
+            "Too many partitions have the same hash: reset one topic at a time.");
+      }
+      offsets.put(partition, new OffsetAndMetadata(offset));
     }
     if (offsets.isEmpty()) {
       // The brokers would accept it, and the history of changes would have a change that is none.

@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -239,6 +240,21 @@ class ConsoleActionsTest {
 
     call("root", "DELETE", "/api/groups/readers", "", 200);
     assertThat(changes("readers")).containsExactly("deleted", "1 offset reset");
+  }
+
+  @Test
+  void offsetsOfPartitionsWithEqualHashesAreRefused() throws Exception {
+    List<String> topics = List.of("");
+    for (int i = 0; i < 9; i++) {
+      topics = topics.stream().flatMap(one -> Stream.of(one + "Aa", one + "BB")).toList();
+    }
+    List<String> offsets = topics.stream().map("{\"topic\":\"%s\",\"to\":0}"::formatted).toList();
+
+    assertThat(
+            call("ada", "POST", "/api/groups/any/offsets", "{\"offsets\":" + offsets + "}", 400)
+                .path("error")
+                .asText())
+        .contains("the same hash");
   }
 
   private List<String> changes(String search) throws IOException, InterruptedException {

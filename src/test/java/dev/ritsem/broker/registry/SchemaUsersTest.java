@@ -11,7 +11,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-class RegistryStateTest {
+class SchemaUsersTest {
   private static final SubjectAndVersion USED = new SubjectAndVersion("a", 1);
 
   private RegistryState state = RegistryState.EMPTY;

@@ -1,7 +1,10 @@
 package dev.ritsem.wire.schema;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -47,20 +50,21 @@ final class AvroOutline {
     } catch (JsonProcessingException e) {
       throw new InvalidSchemaException(e.getOriginalMessage(), e);
     }
-    checkMemberNames(schema);
+    checkMemberNames(text);
     var unused = height(schema, "");
   }
 
-  /** Avro's parser remembers thousands of them for good. */
-  private static void checkMemberNames(JsonNode value) throws InvalidSchemaException {
-    for (Map.Entry<String, JsonNode> member : value.properties()) {
-      if (member.getKey().length() > MEMBER_NAME_MAX) {
-        throw new InvalidSchemaException(
-            "the name of a JSON member has more than %s characters".formatted(MEMBER_NAME_MAX));
+  /** Avro's parser remembers thousands of them for good, also from values that a tree drops. */
+  private static void checkMemberNames(String text) throws InvalidSchemaException {
+    try (JsonParser tokens = JsonText.parser(text)) {
+      while (tokens.nextToken() != null) {
+        if (tokens.hasToken(JsonToken.FIELD_NAME) && tokens.getTextLength() > MEMBER_NAME_MAX) {
+          throw new InvalidSchemaException(
+              "the name of a JSON member has more than %s characters".formatted(MEMBER_NAME_MAX));
+        }
       }
-    }
-    for (JsonNode child : value) {
-      checkMemberNames(child);
+    } catch (IOException e) {
+      throw new InvalidSchemaException("it is not JSON", e);
     }
   }
 

@@ -128,10 +128,6 @@ class AvroSchemaTest {
     }
   }
 
-  private static ParsedSchema avro(String text) throws InvalidSchemaException {
-    return SchemaType.AVRO.parse(text, List.of());
-  }
-
   @Test
   void aLongOrderOfAFieldDoesNotReachAvrosParser() throws Exception {
     String record =
@@ -142,5 +138,17 @@ class AvroSchemaTest {
     assertThatThrownBy(
             () -> SchemaType.AVRO.parse(record.replace("%s", "ß".repeat(1_000)), List.of()))
         .hasMessageEndingWith("the order of a field must be ascending, descending or ignore");
+  }
+
+  /** A tree has only the last value of a repeated name, but Avro's parser reads all. */
+  @Test
+  void aLongMemberNameIsRejectedAlsoInAValueThatALaterOneReplaces() {
+    String schema = "{\"type\": \"int\", \"x\": {\"%s\": 0}, \"x\": 0}".formatted("a".repeat(256));
+
+    assertThatThrownBy(() -> avro(schema)).hasMessageEndingWith("more than 255 characters");
+  }
+
+  private static ParsedSchema avro(String text) throws InvalidSchemaException {
+    return SchemaType.AVRO.parse(text, List.of());
   }
 }

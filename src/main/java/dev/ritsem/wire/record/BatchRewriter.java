@@ -53,8 +53,8 @@ final class BatchRewriter {
   }
 
   private void copy(boolean offsetsInOrder, OutputStream output) throws IOException {
-    try (InputStream input =
-        source.decompress(batch.recordsBytes(), BatchValidator.decompressedMax(rules))) {
+    // The validator has read all of it within its limit.
+    try (InputStream input = source.decompress(batch.recordsBytes(), Long.MAX_VALUE)) {
       RecordCursor records = RecordCursor.over(input);
       if (offsetsInOrder) {
         records.copyAll(output);

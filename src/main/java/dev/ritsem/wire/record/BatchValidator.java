@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchValidator {
   /**
-   * Maximum decompressed size of a batch, unless the topic allows larger stored batches. Kafka has
-   * no such limit; without it, a megabyte can expand to gigabytes.
+   * Maximum decompressed size of a client's batch, unless it is larger as sent. Kafka has no such
+   * limit; without it, a megabyte can expand to gigabytes.
    */
   public static final int DECOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
 
@@ -104,7 +104,8 @@ public final class BatchValidator {
     memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
     RecordsCheck check = new RecordsCheck(batch, rules, nowMs, schemas);
     try {
-      long recordBytes = checkRecords(batch, source, check, rules, decompressed);
+      long recordBytes =
+          checkRecords(batch, source, check, decompressedMax(batch, rules, origin), decompressed);
       check.throwIfRejected();
       boolean logAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
       long maxTimestamp = logAppendTime ? nowMs : check.maxTimestamp();
@@ -135,7 +136,7 @@ public final class BatchValidator {
       RecordBatch batch,
       Compression source,
       RecordsCheck check,
-      BatchRules rules,
+      long decompressedMax,
       DecompressedBytes decompressed)
       throws IOException {
     if (source == Compression.NONE) {
@@ -145,8 +146,8 @@ public final class BatchValidator {
     // Snappy with large blocks may grow to this size when it is rewritten.
     long bytesMax =
         source == Compression.SNAPPY
-            ? Math.min(decompressedMax(rules), OperationLimit.INFLATED_BATCH.bytes())
-            : decompressedMax(rules);
+            ? Math.min(decompressedMax, OperationLimit.INFLATED_BATCH.bytes())
+            : decompressedMax;
     OperationLimit held =
         source == Compression.SNAPPY ? OperationLimit.SNAPPY_BLOCK : OperationLimit.ZSTD_WINDOW;
     try (InputStream records = source.decompress(batch.recordsBytes(), bytesMax, held.bytes())) {
@@ -160,8 +161,14 @@ public final class BatchValidator {
     }
   }
 
-  static long decompressedMax(BatchRules rules) {
-    return Math.max(DECOMPRESSED_BYTES_MAX, rules.maxMessageBytes());
+  /**
+   * A client may choose its topic's rules, so they must not raise its limit. The broker's own
+   * batches may hold delayed records, which are acknowledged already.
+   */
+  private static long decompressedMax(RecordBatch batch, BatchRules rules, Origin origin) {
+    return Math.max(
+        DECOMPRESSED_BYTES_MAX,
+        origin == Origin.CLIENT ? batch.sizeInBytes() : rules.maxMessageBytes());
   }
 
   /** Control records are not rewritten; others get the topic's codec. */

@@ -124,6 +124,19 @@ class HostileBatchTest {
     }
   }
 
+  @Test
+  void aTopicsSettingsDoNotLetABatchInflateFurther() throws IOException {
+    ByteBuffer bomb = bomb(Compression.ZSTD, BatchValidator.DECOMPRESSED_BYTES_MAX + 1);
+    BatchRules rules = rules(Optional.empty(), Integer.MAX_VALUE);
+
+    assertThat(
+            catchThrowableOfType(
+                BatchRejected.class,
+                () -> BatchValidator.validate(bomb, rules, RandomRecords.NOW_MS, Origin.CLIENT)))
+        .extracting(BatchRejected::error)
+        .isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+  }
+
   /** Each of them becomes an object where the batch is read. */
   @Test
   void aBatchWithMillionsOfHeadersIsRejected() {

@@ -263,7 +263,7 @@ public final class LogSettings {
           .between(1, 2_147_483_639)
           .documentation(
               "Maximum decompressed size of a record in a compressed batch, checked on produce. A"
-                  + " whole batch may decompress to 128 MB or message.max.bytes, whichever is"
+                  + " whole batch may decompress to 128 MB or its compressed size, whichever is"
                   + " larger.")
           .addTo(DECLARED);
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * steps.
  */
 public final class DigestReading implements LogWork {
+  /** As stored, or as decompressed. */
   private static final int STEP_BYTES = 4 << 20;
 
   private static final int KEYS_MAX = 1 << 20;
@@ -106,8 +107,11 @@ public final class DigestReading implements LogWork {
       position = found == SegmentLookup.NOT_FOUND ? 0 : found;
     }
     int start = position;
+    long decompressed = 0;
     BatchScanner batches = new BatchScanner(file, start, end, ScanBuffer.ofThisThread());
-    while (position < end && position - start < STEP_BYTES && nextOffset < scope.offsets().to()) {
+    while (position < end
+        && Math.max(position - start, decompressed) < STEP_BYTES
+        && nextOffset < scope.offsets().to()) {
       if (!batches.next() || !isPlausible(batches.batch()) || !batches.hasValidChecksum()) {
         return damaged(segment);
       }
@@ -115,7 +119,7 @@ public final class DigestReading implements LogWork {
       position = batches.endPosition();
       nextOffset = batch.nextOffset();
       if (nextOffset > scope.offsets().from() && batch.baseOffset() < scope.offsets().to()) {
-        calculation.add(batch);
+        decompressed += calculation.add(batch);
       }
     }
     if (segment.file().sizeOnDisk() < end) {

@@ -33,26 +33,26 @@ public final class RecordChecksums {
   /**
    * Visits the records of a batch whose own checksum is valid.
    *
+   * @return their size without compression
    * @throws WireException CORRUPT_MESSAGE if the records are invalid
    */
-  public static void visit(RecordBatch batch, Visitor visitor) {
+  public static long visit(RecordBatch batch, Visitor visitor) {
     Compression codec =
         Compression.ofId(batch.compressionId())
             .orElseThrow(() -> corrupt(batch, "unknown codec " + batch.compressionId()));
     try {
       if (codec == Compression.NONE) {
-        visit(batch, RecordCursor.over(batch.recordsBytes()), visitor);
-        return;
+        return visit(batch, RecordCursor.over(batch.recordsBytes()), visitor);
       }
       try (InputStream input = codec.decompress(batch.recordsBytes(), Long.MAX_VALUE)) {
-        visit(batch, RecordCursor.over(input), visitor);
+        return visit(batch, RecordCursor.over(input), visitor);
       }
     } catch (MalformedRecordsException | UncheckedIOException | IOException e) {
       throw corrupt(batch, e.getMessage());
     }
   }
 
-  private static void visit(RecordBatch batch, RecordCursor records, Visitor visitor)
+  private static long visit(RecordBatch batch, RecordCursor records, Visitor visitor)
       throws IOException {
     CRC32C checksum = new CRC32C();
     OutputStream checked = new CheckedOutputStream(OutputStream.nullOutputStream(), checksum);
@@ -74,6 +74,7 @@ public final class RecordChecksums {
       long content = (long) valueLength << Integer.SIZE | checksum.getValue();
       visitor.visit(offset, key, valueLength < 0, content + timestamp * 0x9E3779B97F4A7C15L);
     }
+    return records.consumed();
   }
 
   private static WireException corrupt(RecordBatch batch, @Nullable String reason) {

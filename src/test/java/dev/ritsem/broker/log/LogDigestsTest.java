@@ -73,6 +73,27 @@ class LogDigestsTest {
   }
 
   @Test
+  void aStepEndsWhenItsRecordsHaveInflatedEnough() {
+    Log inflating = open("/one/inflating-0", LogConfig.defaults());
+    int batches = 10;
+    for (int i = 0; i < batches; i++) {
+      try (BatchBuilder builder = new BatchBuilder(Compression.ZSTD)) {
+        builder.append(NOW_MS, ByteBuffer.allocate(1), ByteBuffer.allocate(4 << 20), List.of());
+        inflating.appendAsLeader(TestBatches.validated(builder.build(), NOW_MS), 0);
+      }
+    }
+    inflating.advanceHighWatermark(batches);
+
+    DigestReading reading = begin(inflating, state(batches)).orElseThrow();
+    int steps = 0;
+    while (reading.step() instanceof LogWork.More) {
+      steps++;
+    }
+
+    assertThat(steps).isGreaterThan(batches);
+  }
+
+  @Test
   void noSegmentIsReplacedWhileItIsRead() {
     DigestReading reading = begin(log, state(RECORDS)).orElseThrow();
     assertThat(compact(log)).isEqualTo(LogWork.End.OVERTAKEN);

@@ -63,23 +63,25 @@ public final class DigestCalculation {
    *
    * @param batch only its header is read, unless the scope {@linkplain DigestScope#includesState
    *     includes the state}
+   * @return the size of the records that were read, without compression
    */
-  public void add(RecordBatch batch) {
+  public long add(RecordBatch batch) {
     if (latest == null) {
       addHeader(batch);
     }
     if (!scope.includesState()) {
-      return;
+      return 0;
     }
     LatestRecords records = latest;
     if (batch.isControl()) {
       endTransaction(batch);
     } else if (isCommitted(batch) && records != null) {
-      RecordChecksums.visit(
+      return RecordChecksums.visit(
           batch,
           (offset, key, tombstone, checksum) ->
               addRecord(records, offset, key, tombstone, checksum));
     }
+    return 0;
   }
 
   private void addHeader(RecordBatch batch) {

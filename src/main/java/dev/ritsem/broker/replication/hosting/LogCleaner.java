@@ -40,13 +40,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the logs of compacted topics, of leaders and followers: periodically selects the most
- * urgent ones, up to {@code log.cleaner.threads} at once. A {@code LogWorker} runs each.
+ * Compacts the logs of compacted topics, of leaders and followers: periodically selects the next
+ * ones by {@link CleaningTurns}, up to {@code log.cleaner.threads} at once. A {@code LogWorker}
+ * runs each.
  *
  * <p>A damaged log is skipped until it is repaired. After a disk error the cleaner retries later.
  */
@@ -108,6 +110,8 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   /** Logs that had an I/O error, the oldest failure first. They must not keep others waiting. */
   private final Set<TopicPartition> failing = new LinkedHashSet<>();
+
+  private final CleaningTurns turns = new CleaningTurns();
 
   private boolean scanning;
   private @Nullable CompletableFuture<Done> stopped;
@@ -217,7 +221,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     if (scanned.fault() != null) {
       logger.warn("Cannot select logs to compact; retrying later", scanned.fault());
     }
-    for (Found found : failingLast(scanned.found())) {
+    for (Found found : inOrder(scanned.found())) {
       if (runs.size() < runsMax() && stopped == null) {
         begin(found);
       }
@@ -226,12 +230,25 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return stopIfDone();
   }
 
-  private List<Found> failingLast(List<Found> found) {
-    Map<TopicPartition, Found> byName = new LinkedHashMap<>();
-    found.forEach(one -> byName.put(one.partition().id().topicPartition(), one));
-    failing.retainAll(byName.keySet());
-    failing.forEach(name -> byName.put(name, byName.remove(name)));
-    return List.copyOf(byName.values());
+  /** Topics in turns, the logs of each by urgency, and the failing logs last. */
+  private List<Found> inOrder(List<Found> byUrgency) {
+    Map<String, List<Found>> byTopic = new LinkedHashMap<>();
+    Map<TopicPartition, Found> failed = new HashMap<>();
+    for (Found found : byUrgency) {
+      TopicPartition name = found.partition().id().topicPartition();
+      if (failing.contains(name)) {
+        failed.put(name, found);
+      } else {
+        byTopic.computeIfAbsent(name.topic(), topic -> new ArrayList<>()).add(found);
+      }
+    }
+    failing.retainAll(failed.keySet());
+    return Stream.concat(
+            turns.order(byTopic.keySet(), parts.clock().nanoTime()).stream()
+                .map(byTopic::get)
+                .flatMap(List::stream),
+            failing.stream().map(failed::get))
+        .toList();
   }
 
   private void scheduleScan() {

@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A disk that refuses chosen operations, and passes on the others. */
@@ -20,6 +21,8 @@ public final class FaultyDisk {
   private volatile String where = "";
 
   private volatile Supplier<IOException> fault = () -> new IOException("refused");
+
+  private volatile Consumer<String> observer = path -> {};
 
   public FaultyDisk(Disk target) {
     this.disk = proxy(Disk.class, target, "");
@@ -51,6 +54,11 @@ public final class FaultyDisk {
     fault = exception;
   }
 
+  /** Passes the path of each operation to an observer, which may delay it. */
+  void beforeEach(Consumer<String> ofPaths) {
+    observer = ofPaths;
+  }
+
   public void refuseNothing() {
     where = "";
     refused.clear();
@@ -68,6 +76,7 @@ public final class FaultyDisk {
       throws Throwable {
     String path =
         arguments != null && arguments[0] instanceof Path given ? given.toString() : openFile;
+    observer.accept(path);
     if (refused.contains(method.getName()) && path.contains(where)) {
       throw (IOException)
           fault.get().initCause(new IOException("this disk refuses to " + method.getName()));

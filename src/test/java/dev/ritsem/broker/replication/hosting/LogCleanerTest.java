@@ -11,6 +11,7 @@ import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.config.SettingsLoader;
+import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.CleanerSettings;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.read.LogRead;
@@ -22,6 +23,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.Leaders;
@@ -45,6 +47,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -141,6 +146,59 @@ class LogCleanerTest {
         Patience.await("the other one is compacted", () -> size(other) < written / 4);
       }
     }
+  }
+
+  @Test
+  void afterALongRunAnotherPrefixGoesBeforeOverdueLogs() {
+    ClusterImage image =
+        cluster()
+            .apply(overdue(new TopicId(2, 2), "user-a"))
+            .apply(overdue(new TopicId(3, 3), "user-b"))
+            .apply(created("compact"));
+    Set<String> begun = new CopyOnWriteArraySet<>();
+    CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+    FaultyDisk slow = new FaultyDisk(NioDisk.INSTANCE);
+    slow.beforeEach(
+        path -> {
+          if (path.endsWith(".log.cleaned")) {
+            begun.add(home.resolve("data").relativize(Path.of(path)).getName(0).toString());
+            mayEnd.join();
+          }
+        });
+    try (ReplicationTestNode node =
+        ReplicationTestNode.withSettings(
+            settings(Map.of("log.cleaner.backoff.ms", "20")),
+            image,
+            slow.disk(),
+            home,
+            List.of(home.resolve("data")),
+            clock)) {
+      try {
+        fill(node.leader("user-a", 0), RECORDS / 4);
+        Patience.await("the long run has begun", () -> !begun.isEmpty());
+        fillUntilDirty(node.leader("user-b", 0));
+        fillUntilDirty(node.leader("topic", 0));
+        clock.advanceMs(2_000);
+      } finally {
+        mayEnd.complete(true);
+      }
+      Patience.await("all have had a turn", () -> begun.size() == 3);
+    }
+
+    assertThat(begun).containsExactly("user-a-0", "topic-0", "user-b-0");
+  }
+
+  private static TopicCreated overdue(TopicId id, String name) {
+    TopicImage plain = topic(id, name, "compact");
+    Map<String, String> configs = new HashMap<>(plain.configs());
+    configs.put("max.compaction.lag.ms", "1");
+    return new TopicCreated(new TopicImage(name, id, plain.partitions(), configs));
+  }
+
+  private void fillUntilDirty(Partition partition) {
+    fill(partition, RECORDS / 4);
+    Log log = Objects.requireNonNull(((ReplicaHandle) partition).status().log());
+    Patience.await("a segment is flushed", () -> log.cleaning().candidate(0).isWorthCleaning());
   }
 
   @Test

@@ -21,6 +21,20 @@ public final class SingleFlight<K, V> {
   }
 
   /**
+   * Like {@link #run}, but the work begins after this call. Callers that find work in flight wait
+   * for its end, and share the next.
+   */
+  public CompletionStage<V> runAfresh(K key, Supplier<CompletionStage<V>> work) {
+    CompletableFuture<V> earlier;
+    synchronized (this) {
+      earlier = inFlight.get(key);
+    }
+    return earlier == null
+        ? run(key, work)
+        : earlier.handle((value, failure) -> key).thenCompose(same -> run(key, work));
+  }
+
+  /**
    * Like {@link #run}, but empty if {@code keysMax} other keys are in flight and this one is not.
    */
   public Optional<CompletionStage<V>> tryRun(

@@ -62,7 +62,14 @@ final class CoordinatorTurns {
    * @param turn completes when it is this line's turn, which must then be released
    * @param entities the first one is next
    */
-  private record Line(CompletionStage<Void> turn, Map<Object, Deque<Work>> entities) {}
+  private record Line(CompletionStage<Void> turn, Map<Object, EntityWork> entities) {}
+
+  /** What waits for one entity, at least one piece. The responses go first. */
+  private record EntityWork(Deque<Work> responses, Deque<Work> others) {
+    EntityWork() {
+      this(new ArrayDeque<>(1), new ArrayDeque<>());
+    }
+  }
 
   /**
    * @param loopTurns shared by the partitions of the loop
@@ -91,12 +98,36 @@ final class CoordinatorTurns {
 
   /** Runs work now or in a later turn, after the account's earlier work on the entity. */
   void offer(String account, Object entity, Work work) {
-    if (lines.containsKey(account) || loopTurns.heldBy(account) > 0) {
-      Line line = lines.computeIfAbsent(account, first -> queue(account, new LinkedHashMap<>()));
-      line.entities().computeIfAbsent(entity, first -> new ArrayDeque<>()).add(work);
+    if (mustQueue(account)) {
+      waitingFor(account, entity).others().add(work);
       waitingCount++;
-      return;
+    } else {
+      runNow(account, work);
     }
+  }
+
+  /**
+   * Like {@link #offer}, for a response that has waited for a commit. It takes none of the places,
+   * because a large group has thousands at once. Instead the entity's other work waits for it.
+   */
+  void respond(String account, Object entity, Work response) {
+    if (mustQueue(account)) {
+      waitingFor(account, entity).responses().add(response);
+    } else {
+      runNow(account, response);
+    }
+  }
+
+  private boolean mustQueue(String account) {
+    return lines.containsKey(account) || loopTurns.heldBy(account) > 0;
+  }
+
+  private EntityWork waitingFor(String account, Object entity) {
+    Line line = lines.computeIfAbsent(account, first -> queue(account, new LinkedHashMap<>()));
+    return line.entities().computeIfAbsent(entity, first -> new EntityWork());
+  }
+
+  private void runNow(String account, Work work) {
     long nanos = run(work);
     if (nanos > LONG_TURN.toNanos()) {
       Callbacks.onSuccess(
@@ -111,7 +142,7 @@ final class CoordinatorTurns {
 
   /** Runs the account's turn: one piece of work of each entity after the other. */
   void next(String account) {
-    Map<Object, Deque<Work>> entities = Objects.requireNonNull(lines.get(account)).entities();
+    Map<Object, EntityWork> entities = Objects.requireNonNull(lines.get(account)).entities();
     long nanos = 0;
     while (!entities.isEmpty() && nanos < TURN.toNanos()) {
       nanos += run(takeNext(entities));
@@ -142,23 +173,29 @@ final class CoordinatorTurns {
     left.forEach(
         (account, line) -> {
           Callbacks.onSuccess(line.turn(), () -> loopTurns.release(account, 1));
-          line.entities().values().forEach(all -> all.forEach(work -> work.ifStopped().run()));
+          for (EntityWork waiting : line.entities().values()) {
+            waiting.responses().forEach(work -> work.ifStopped().run());
+            waiting.others().forEach(work -> work.ifStopped().run());
+          }
         });
   }
 
-  private Line queue(String account, Map<Object, Deque<Work>> entities) {
+  private Line queue(String account, Map<Object, EntityWork> entities) {
     CompletionStage<Void> turn = loopTurns.acquireWhenFree(account, 1, Runnable::run);
     // Through the loop's queue: an actor that gets a message from itself keeps the thread.
     Callbacks.onComplete(turn, (done, failure) -> onTurn.accept(account), loop);
     return new Line(turn, entities);
   }
 
-  private Work takeNext(Map<Object, Deque<Work>> entities) {
+  private Work takeNext(Map<Object, EntityWork> entities) {
     Object entity = entities.keySet().iterator().next();
-    Deque<Work> waiting = Objects.requireNonNull(entities.remove(entity));
-    Work oldest = waiting.remove();
-    waitingCount--;
-    if (!waiting.isEmpty()) {
+    EntityWork waiting = Objects.requireNonNull(entities.remove(entity));
+    Work oldest = waiting.responses().poll();
+    if (oldest == null) {
+      oldest = waiting.others().remove();
+      waitingCount--;
+    }
+    if (!waiting.responses().isEmpty() || !waiting.others().isEmpty()) {
       entities.put(entity, waiting);
     }
     return oldest;

@@ -603,7 +603,7 @@ final class PartitionCoordinator<
 
   private void settle() {
     for (Settled settled = appends.settle(); settled != null; settled = appends.settle()) {
-      machines.settle(settled);
+      machines.settle(settled, turns::respond);
     }
   }
 

@@ -22,6 +22,17 @@ public interface ResponseCallback<R> {
   /** Charges the client, until it has its response, for memory that was added to the request. */
   default void hold(long bytes) {}
 
+  /** The request is decided, and its response waits for a commit. */
+  default void awaitsCommit() {}
+
+  /**
+   * Whether the response is sent right after its commit, and not in a turn of its account. The
+   * callbacks of state machines rely on that.
+   */
+  default boolean isUrgent() {
+    return account().equals(MemoryBudget.NODE);
+  }
+
   /** The same callback with another account. */
   default ResponseCallback<R> paidBy(String payer) {
     ResponseCallback<R> original = this;

@@ -237,8 +237,8 @@ final class RunningStateMachines<
     }
   }
 
-  /** Passes the result of an append to its entities. */
-  void settle(Settled settled) {
+  /** Passes the result of an append to its entities, whose responses take turns. */
+  void settle(Settled settled, AnswerTurns turns) {
     ErrorCode clientError = AppendOutcome.clientError(settled.error());
     for (Item item : settled.batch().items()) {
       PendingWrite write = item.write();
@@ -250,7 +250,7 @@ final class RunningStateMachines<
               ClientNames.kept(write.entityId()),
               settled.error());
         }
-        settle(write, settled.outcome(), clientError);
+        settle(write, settled.outcome(), clientError, turns);
       } else if (marker != null) {
         if (settled.outcome() == AppendOutcome.COMMITTED) {
           transactionEnded(marker.end().producerId(), marker.end().committed());
@@ -260,11 +260,12 @@ final class RunningStateMachines<
     }
   }
 
-  private void settle(PendingWrite write, AppendOutcome outcome, ErrorCode clientError) {
+  private void settle(
+      PendingWrite write, AppendOutcome outcome, ErrorCode clientError, AnswerTurns turns) {
     if (write.isTransactional() && outcome != AppendOutcome.REFUSED) {
       openTransactions.add(write.producerId(), write.entityId());
     }
-    call(write.entityId(), core -> core.settled(write.number(), outcome, clientError));
+    call(write.entityId(), core -> core.settled(write.number(), outcome, clientError, turns));
   }
 
   private void transactionEnded(long producerId, boolean committed) {

@@ -7,6 +7,7 @@ import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.coordinator.CoordinatorTurns.Work;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.role.VerificationGuard;
@@ -290,9 +291,9 @@ final class StateMachineCore<
    *
    * @param clientError error for clients, unless the write is committed
    */
-  void settled(long number, AppendOutcome outcome, ErrorCode clientError) {
+  void settled(long number, AppendOutcome outcome, ErrorCode clientError, AnswerTurns turns) {
     switch (outcome) {
-      case COMMITTED -> written(number);
+      case COMMITTED -> written(number, turns);
       case UNKNOWN -> unknown(number, clientError);
       case REFUSED -> refused(number, clientError);
       // The partition's coordinator stops, and fails all waiting requests.
@@ -301,11 +302,22 @@ final class StateMachineCore<
   }
 
   /** The write is committed. */
-  void written(long number) {
+  void written(long number, AnswerTurns turns) {
     Open settled = settle(number);
     if (settled != null) {
-      settled.answers().forEach(this::send);
-      settled.laterAnswers().forEach(this::send);
+      settled.answers().forEach(answer -> release(answer, turns));
+      settled.laterAnswers().forEach(answer -> release(answer, turns));
+    }
+  }
+
+  private void release(Answer<?> answer, AnswerTurns turns) {
+    if (answer.reply().isUrgent()) {
+      send(answer);
+    } else {
+      turns.respond(
+          answer.reply().account(),
+          entityId,
+          new Work(() -> send(answer), () -> answer.fail(ErrorCode.NOT_COORDINATOR)));
     }
   }
 
@@ -658,6 +670,9 @@ final class StateMachineCore<
         } else {
           last.laterAnswers().addAll(answers);
         }
+      }
+      if (!open.isEmpty()) {
+        answers.forEach(answer -> guarded(answer.reply()::awaitsCommit));
       }
     }
   }

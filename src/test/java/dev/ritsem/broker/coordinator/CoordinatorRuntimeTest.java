@@ -615,6 +615,62 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void slowResponsesThatWaitedForACommitLetOthersGoFirst() {
+    serve(1);
+    partition.hold();
+    broker.tell(ENTITY, Action.ADD, 1);
+    Queue<String> order = new ConcurrentLinkedQueue<>();
+    List<String> slow = IntStream.range(0, 10).mapToObj(i -> "slow-" + i).toList();
+    for (String name : slow) {
+      Runnable respond =
+          () -> {
+            workFor(CoordinatorTurns.TURN);
+            order.add(name);
+          };
+      broker.runtime.tell(
+          new Counters.Request(ENTITY, Action.READ, 0, Counters.onResponse(respond).paidBy("eve")));
+    }
+    tellAs("eve", ENTITY, Action.REFUSE, 0).await();
+    broker.runtime.tell(
+        new Counters.Request(
+            ENTITY, Action.READ, 0, Counters.onResponse(() -> order.add("other")).paidBy("bob")));
+    tellAs("bob", ENTITY, Action.REFUSE, 0).await();
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+
+    partition.commit();
+
+    Patience.await("all have their responses", () -> order.size() == 11);
+    assertThat(order).containsSubsequence(slow).endsWith("slow-9");
+  }
+
+  @Test
+  void aRequestIsToldThatItWaitsForACommit() {
+    serve(1);
+    partition.hold();
+    Queue<Action> told = new ConcurrentLinkedQueue<>();
+    for (Action action : List.of(Action.ADD, Action.READ)) {
+      ResponseCallback<Long> reply =
+          new ResponseCallback<>() {
+            @Override
+            public void awaitsCommit() {
+              told.add(action);
+            }
+
+            @Override
+            public void send(Long sum) {}
+
+            @Override
+            public void refuse(ErrorCode error, @Nullable String message) {}
+          };
+      broker.runtime.tell(new Counters.Request(ENTITY, action, 1, reply));
+    }
+
+    broker.tell(ENTITY, Action.REFUSE, 0).await();
+
+    assertThat(told).containsExactly(Action.ADD, Action.READ);
+  }
+
+  @Test
   void aSlowRoundOverEntitiesLetsRequestsGoFirst() {
     serve(1);
     add(1);

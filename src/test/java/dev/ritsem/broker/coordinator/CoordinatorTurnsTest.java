@@ -33,6 +33,32 @@ class CoordinatorTurnsTest {
   }
 
   @Test
+  void responsesGoBeforeTheOtherWorkOfTheirEntityAndTakeNoPlaces() {
+    List.of(1, 2).forEach(number -> partition.offer("eve", "slow", number));
+    for (int i = 0; i < CoordinatorTurns.WAITING_MAX; i++) {
+      partition.turns.respond("eve", "slow", new Work(() -> done.add("response"), () -> {}));
+    }
+    assertThat(partition.turns.isFull("eve", "slow")).isFalse();
+
+    runLoop();
+
+    assertThat(done)
+        .hasSize(CoordinatorTurns.WAITING_MAX + 2)
+        .startsWith("slow1")
+        .endsWith("slow2");
+  }
+
+  @Test
+  void aWaitingResponseIsAbandonedWhenTheCoordinatorStops() {
+    partition.offer("eve", "slow", 1);
+    partition.turns.respond("eve", "slow", new Work(() -> {}, () -> abandoned.add("response")));
+
+    partition.stop();
+
+    assertThat(abandoned).containsExactly("response");
+  }
+
+  @Test
   void theEntitiesOfAnAccountTakeTurnsAndKeepTheirOrder() {
     for (String entity : List.of("slow-a", "slow-b", "quick")) {
       List.of(1, 2, 3).forEach(number -> partition.offer("eve", entity, number));

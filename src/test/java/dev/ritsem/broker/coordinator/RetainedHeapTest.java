@@ -530,7 +530,9 @@ class RetainedHeapTest {
         PendingWrite write = running.writes.remove();
         store(write);
         Batch batch = new Batch(0, List.of(new Item(write, null)), null, ErrorCode.NONE);
-        running.machines.settle(new Settled(batch, AppendOutcome.COMMITTED, ErrorCode.NONE));
+        running.machines.settle(
+            new Settled(batch, AppendOutcome.COMMITTED, ErrorCode.NONE),
+            StateMachineDriver.AT_ONCE);
       }
     }
 

@@ -104,7 +104,7 @@ public final class SimulatedEntity<
   }
 
   public void written(Append append) {
-    core.written(append.number());
+    core.written(append.number(), StateMachineDriver.AT_ONCE);
   }
 
   public void unknown(Append append, ErrorCode error) {

@@ -174,7 +174,7 @@ public final class SimulatedLeadership<
     }
     appends.answered(batch, error);
     for (Settled settled = appends.settle(); settled != null; settled = appends.settle()) {
-      machines.settle(settled);
+      machines.settle(settled, StateMachineDriver.AT_ONCE);
     }
     appendNext();
   }

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateMachineDriver<
     E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>> {
+  static final AnswerTurns AT_ONCE = (account, entityId, response) -> response.action().run();
+
   private static final long START_MS = 1_700_000_000_000L;
   private static final int STEPS_MAX = 100_000;
 
@@ -150,7 +152,7 @@ public final class StateMachineDriver<
     PendingWrite write = pending.remove();
     log(write);
     committedSize = log.size();
-    core.written(write.number());
+    core.written(write.number(), AT_ONCE);
   }
 
   /** Refuses the oldest write that waits, and with it all that came after it. */

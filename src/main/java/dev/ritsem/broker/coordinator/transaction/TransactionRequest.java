@@ -25,6 +25,14 @@ public sealed interface TransactionRequest extends CoordinatorRequest
       }
 
       @Override
+      public void awaitsCommit() {
+        ResponseCallback<?> reply = reply();
+        if (reply != null) {
+          reply.awaitsCommit();
+        }
+      }
+
+      @Override
       public void refuse(ErrorCode error, @Nullable String message) {
         TransactionRequest.this.refuse(error, message);
       }

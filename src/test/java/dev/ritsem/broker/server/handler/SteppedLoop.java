@@ -6,6 +6,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +28,10 @@ public final class SteppedLoop {
   @SuppressWarnings("FutureReturnValueIgnored")
   private Object schedule(Object... arguments) {
     if (((TimeUnit) arguments[2]).toMinutes((long) arguments[1]) == 0) {
-      scheduled.add((Runnable) arguments[0]);
+      scheduled.add(
+          arguments[0] instanceof Callable<?> task
+              ? new FutureTask<>(task)
+              : (Runnable) arguments[0]);
     }
     return never;
   }

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.transaction;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.transaction.AddPartitions;
 import dev.ritsem.broker.coordinator.transaction.AddPartitionsResult;
 import dev.ritsem.broker.coordinator.transaction.TransactionCoordinator;
@@ -74,6 +75,12 @@ public final class AddPartitionsToTxnHandler
           transaction.verifyOnly(),
           transaction.topics(),
           payer);
+    }
+
+    AddPartitions adding(
+        Set<TopicPartition> partitions, int protocol, ResponseCallback<AddPartitionsResult> reply) {
+      return new AddPartitions(
+          transactionalId, producerId, producerEpoch, partitions, verifyOnly, protocol, reply);
     }
 
     /** The number of its partitions, with repetitions. */
@@ -164,35 +171,32 @@ public final class AddPartitionsToTxnHandler
               }));
     } else {
       boolean hasProducerFenced = version >= FIRST_VERSION_WITH_PRODUCER_FENCED;
-      transactions.tell(
-          new AddPartitions(
-              requested.transactionalId(),
-              requested.producerId(),
-              requested.producerEpoch(),
-              partitions,
-              requested.verifyOnly(),
-              version < FIRST_VERSION_OF_BROKERS
-                  ? TransactionVersions.FIRST
-                  : TransactionVersions.SECOND,
-              results
-                  .<AddPartitionsResult>at(
-                      place,
-                      answer ->
-                          result(
-                              requested,
-                              partition ->
-                                  TransactionVersions.clientError(
-                                      answer
-                                          .errors()
-                                          .getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR),
-                                      hasProducerFenced)),
-                      refusal ->
-                          result(
-                              requested,
-                              partition ->
-                                  TransactionVersions.clientError(
-                                      refusal.error(), hasProducerFenced)))
-                  .paidBy(requested.payer())));
+      ResponseCallback<AddPartitionsResult> part =
+          results
+              .<AddPartitionsResult>at(
+                  place,
+                  answer ->
+                      result(
+                          requested,
+                          partition ->
+                              TransactionVersions.clientError(
+                                  answer
+                                      .errors()
+                                      .getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR),
+                                  hasProducerFenced)),
+                  refusal ->
+                      result(
+                          requested,
+                          partition ->
+                              TransactionVersions.clientError(refusal.error(), hasProducerFenced)))
+              .paidBy(requested.payer());
+      if (version < FIRST_VERSION_OF_BROKERS) {
+        transactions.tell(requested.adding(partitions, TransactionVersions.FIRST, part));
+      } else {
+        BatchedTransactionReply batched = new BatchedTransactionReply(part);
+        transactions.tell(requested.adding(partitions, TransactionVersions.SECOND, batched));
+        batched.refuseIfLate(context);
+      }
     }
   }
 

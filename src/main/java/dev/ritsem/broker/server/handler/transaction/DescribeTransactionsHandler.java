@@ -11,6 +11,8 @@ import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.NamedGroups;
 import dev.ritsem.broker.server.handler.Refusal;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
@@ -52,8 +54,11 @@ public final class DescribeTransactionsHandler
   private static TransactionState answer(TransactionDescription transaction, RequestAccess access) {
     TopicDataCollection topics =
         new TopicDataCollection(KeyedResults.capacity(transaction.partitions().size()));
+    Map<String, Boolean> allowed = new HashMap<>();
     for (TopicPartition partition : transaction.partitions()) {
-      if (!access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, partition.topic())) {
+      if (!allowed.computeIfAbsent(
+          partition.topic(),
+          name -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, name))) {
         continue;
       }
       TopicData topic = topics.find(partition.topic());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.WireException;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
@@ -21,9 +22,14 @@ import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.RecordedGroups;
 import dev.ritsem.broker.server.handler.RecordedTransactions;
+import dev.ritsem.broker.server.handler.ScriptedAuthorizer;
+import dev.ritsem.broker.server.handler.SteppedLoop;
+import dev.ritsem.testing.Replaced;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +55,8 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +192,37 @@ class TransactionHandlersTest {
         .containsOnly(tuple(0, (short) 0), tuple(1, ErrorCode.TRANSACTION_ABORTABLE.code()));
   }
 
+  @Test
+  void aTransactionThatWaitsForItsTurnIsLeftBehindButNotOneThatWaitsForACommit() {
+    AddPartitionsToTxnTransactionCollection all = new AddPartitionsToTxnTransactionCollection();
+    List.of("queued", "added", "fenced").forEach(id -> all.add(asked(id)));
+    SteppedLoop loop = new SteppedLoop();
+    var sent =
+        HandlerCalls.start(
+                adding(),
+                5,
+                new AddPartitionsToTxnRequestData().setTransactions(all),
+                loop.connection())
+            .sent();
+    AddPartitions added = (AddPartitions) transactions.requests().get(1);
+    AddPartitions fenced = transactions.last(AddPartitions.class);
+    added.reply().awaitsCommit();
+    fenced.refusal().awaitsCommit();
+
+    loop.runScheduled();
+    added.reply().send(new AddPartitionsResult(Map.of(T0, ErrorCode.NONE, T1, ErrorCode.NONE)));
+    fenced.refusal().send(new WireException(ErrorCode.PRODUCER_FENCED));
+
+    assertThat(sent).isDone();
+    assertThat(((AddPartitionsToTxnResponseData) sent.join()).resultsByTransaction())
+        .extracting(one -> results(one.topicResults()).get(0))
+        .containsExactly(
+            tuple(0, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()),
+            tuple(0, ErrorCode.NONE.code()),
+            tuple(0, ErrorCode.PRODUCER_FENCED.code()));
+    assertThat(added.reply().isUrgent()).isTrue();
+  }
+
   @ParameterizedTest
   @MethodSource("offsetsVersions")
   void addsThePartitionOfAGroupWhichIsCreatedFirst(short version) {
@@ -256,6 +295,39 @@ class TransactionHandlersTest {
     assertThat(known.topics())
         .extracting(topic -> topic.topic(), topic -> topic.partitions())
         .containsExactly(tuple("t", List.of(0, 1)), tuple("u", List.of(4)));
+  }
+
+  @Test
+  void aDescriptionAsksForThePermissionToEachTopicOnce() {
+    var partitions = new TreeSet<>(List.of(T0, T1, new TopicPartition("u", 4)));
+    transactions.on(
+        DescribeTransaction.class,
+        asked ->
+            asked
+                .reply()
+                .send(
+                    new TransactionDescription(
+                        "id", TransactionState.ONGOING, 60_000, 123, 7, (short) 3, partitions)));
+    List<Object> questions = new ArrayList<>();
+    Authorizer counting =
+        Replaced.methods(
+            Authorizer.class,
+            new ScriptedAuthorizer(),
+            Map.of(
+                "authorize",
+                all -> {
+                  questions.add(all[1]);
+                  return List.of(AuthorizationResult.ALLOWED);
+                }));
+
+    HandlerCalls.call(
+        new DescribeTransactionsHandler(transactions.coordinator()),
+        0,
+        new DescribeTransactionsRequestData().setTransactionalIds(List.of("id")),
+        DescribeTransactionsResponseData.class,
+        new HandlerCalls.SomeConnection("PLAINTEXT", null, RequestServices.NONE.with(counting)));
+
+    assertThat(questions).as("the transactional id and two topics").hasSize(3);
   }
 
   @ParameterizedTest

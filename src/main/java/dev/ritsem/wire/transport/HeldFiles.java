@@ -59,6 +59,8 @@ public final class HeldFiles {
   }
 
   /**
+   * Begins to count for a connection.
+   *
    * @param onLost closes the connection; called by any thread
    */
   public Holder holder(String owner, Runnable onLost) {

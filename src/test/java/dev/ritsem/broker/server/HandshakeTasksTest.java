@@ -54,8 +54,11 @@ class HandshakeTasksTest {
   }
 
   private void closeSoon(Channel channel) {
-    var unused =
-        loop.schedule(() -> channel.pipeline().firstContext().close(), 1, TimeUnit.SECONDS);
+    Runnable close =
+        () -> {
+          var unused = channel.pipeline().firstContext().close();
+        };
+    var unused = loop.schedule(close, 1, TimeUnit.SECONDS);
   }
 
   private static void writeAll(SocketChannel to, ByteBuffer bytes) throws IOException {

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.wire.protocol.EncodedResponse;
 import dev.ritsem.wire.protocol.RequestFrame;
 import dev.ritsem.wire.protocol.ResponseEncoder;
@@ -214,20 +215,29 @@ final class PendingRequest implements Reply, Runnable {
     }
   }
 
-  /** The response has to wait for earlier ones. Returns what it takes. */
-  // A response that cannot be encoded closes the connection when it is its turn.
+  /**
+   * The response has to wait for earlier ones. Returns what it takes. One that cannot be measured
+   * is discarded at once, and closes the connection when it is its turn.
+   */
   long waitForEarlier(LongPredicate fits) {
     ApiMessage waiting = response;
-    waitingFileSlices = waiting == null ? 0 : WireRecords.countInFiles(waiting);
+    if (waiting == null || version == RAW_MESSAGE) {
+      return 0;
+    }
     try {
-      waitingBytes =
-          waiting == null || version == RAW_MESSAGE
-              ? 0
-              : ResponseEncoder.bytesInMemory(waiting, version, fits);
-    } catch (RuntimeException e) {
-      waitingBytes = 0;
+      waitingBytes = ResponseEncoder.bytesInMemory(waiting, version, fits);
+      waitingFileSlices = WireRecords.countInFiles(waiting);
+    } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
+      discard();
+      closeReason = cannotBeWritten(e);
     }
     return waitingBytes;
+  }
+
+  /** The reason for closing the connection if encoding the response fails. */
+  String cannotBeWritten(Throwable fault) {
+    return "the response to %s cannot be written: %s".formatted(api.name, fault);
   }
 
   long waitingBytes() {

@@ -647,8 +647,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       if (response != null) {
         WireRecords.releaseAll(response);
       }
-      connection.close(
-          "the response to %s cannot be written: %s".formatted(answered.api().name, e));
+      connection.close(answered.cannotBeWritten(e));
     }
   }
 

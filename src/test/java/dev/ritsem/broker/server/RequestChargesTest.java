@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.server.HeldHandler.Held;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
@@ -64,6 +67,35 @@ class RequestChargesTest {
         };
     group.setGroupId("g".repeat(30_000));
     return new DescribeGroupsResponseData().setGroups(Collections.nCopies(GROUPS, group));
+  }
+
+  @Test
+  void aResponseThatCannotBeEncodedIsNotKeptWhileEarlierOnesWait()
+      throws IOException, InterruptedException {
+    HeldHandler<DescribeGroupsRequestData> handler = new HeldHandler<>(ApiKeys.DESCRIBE_GROUPS);
+    try (ServerFixture server = ServerFixture.serving(Map.of(), handler);
+        RawClient client = server.connect()) {
+      client.send(ApiKeys.DESCRIBE_GROUPS, 5, new DescribeGroupsRequestData());
+      Held<DescribeGroupsRequestData> earlier = handler.next();
+      client.send(ApiKeys.DESCRIBE_GROUPS, 5, new DescribeGroupsRequestData());
+      WeakReference<?> response = sendUnencodable(handler.next().reply());
+      CompletableFuture.runAsync(System::gc, earlier.context().connection().eventLoop()).join();
+      boolean isKept = response.get() != null;
+
+      earlier.reply().send(new DescribeGroupsResponseData());
+
+      client.receive(ApiKeys.DESCRIBE_GROUPS, 5);
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(isKept).isFalse();
+    }
+  }
+
+  private static WeakReference<?> sendUnencodable(Reply reply) {
+    DescribeGroupsResponseData response =
+        new DescribeGroupsResponseData()
+            .setGroups(List.of(new DescribedGroup().setGroupId("g".repeat(Short.MAX_VALUE + 1))));
+    reply.send(response);
+    return new WeakReference<>(response);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.ritsem.broker.metadata.topic;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.metadata.controller.ResultMessage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ public record TopicResult(
 
   public static TopicResult failure(
       @Nullable String name, TopicId id, ErrorCode error, @Nullable String message) {
-    return new TopicResult(name, id, error, message, -1, -1, Map.of(), 0);
+    return new TopicResult(name, id, error, ResultMessage.brief(message), -1, -1, Map.of(), 0);
   }
 
   TopicResult throttled(int forMs) {

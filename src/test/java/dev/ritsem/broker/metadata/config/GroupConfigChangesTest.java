@@ -1,5 +1,6 @@
 package dev.ritsem.broker.metadata.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupConfigChangesTest {
   private final GroupConfigChanges changes =
@@ -93,6 +96,20 @@ class GroupConfigChangesTest {
     assertThat(changes.alter(image, List.of(twice, twice), false, PolicyVerdicts.ALLOWED).reply())
         .extracting(GroupConfigResult::error)
         .containsExactly(ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_REQUEST);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "x"})
+  void aMessageLeavesOutTheMiddleOfALongNameAndSplitsNoCharacter(String shift) {
+    String key = shift + "😀".repeat(10_000) + shift;
+
+    String message = alter("g", new ConfigOperation(key, OperationType.APPEND, "1")).message();
+
+    assertThat(message)
+        .hasSizeLessThanOrEqualTo(1_000)
+        .startsWith("Can't APPEND to key ")
+        .endsWith(" because its type is not LIST.")
+        .matches(UTF_8.newEncoder()::canEncode, "has whole characters");
   }
 
   private GroupConfigResult alter(String group, ConfigOperation... operations) {

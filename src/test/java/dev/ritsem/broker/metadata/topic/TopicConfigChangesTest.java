@@ -93,6 +93,17 @@ class TopicConfigChangesTest {
   }
 
   @Test
+  void aMessageLeavesOutTheMiddleOfALongValue() {
+    TopicResult result = alter(op("retention.ms", OperationType.SET, "x".repeat(330_000)));
+
+    assertThat(result.error()).isEqualTo(ErrorCode.INVALID_CONFIG);
+    assertThat(result.message())
+        .hasSizeLessThanOrEqualTo(1_000)
+        .startsWith("Invalid value xxx")
+        .endsWith("xxx for configuration retention.ms");
+  }
+
+  @Test
   void refusesMissingValuesAndRepeatedKeys() {
     assertRefused(
         ErrorCode.INVALID_REQUEST,

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,14 +24,11 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
 
   @Override
   public void send(ApiMessage response) {
-    if (api != ApiKeys.FETCH && ResponseEncoder.exceeds(response, version, BYTES_MAX)) {
+    EncodedResponse encoded = encode(response);
+    if (encoded == null) {
       WireRecords.releaseAll(response);
-      closeConnection(
-          "encoding the response for %s would take more than %s bytes, an eighth of the heap; request fewer items, or increase the heap"
-              .formatted(account, BYTES_MAX));
       return;
     }
-    EncodedResponse encoded = ResponseEncoder.encode(api, version, 0, response);
     try {
       envelope.send(
           new EnvelopeResponseData()
@@ -40,6 +38,24 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
     } finally {
       encoded.release();
     }
+  }
+
+  /** Fails the request and returns null if the response cannot be encoded. */
+  // An envelope without a response would block all later ones on the broker's connection.
+  private @Nullable EncodedResponse encode(ApiMessage response) {
+    String reason;
+    try {
+      if (api == ApiKeys.FETCH || !ResponseEncoder.exceeds(response, version, BYTES_MAX)) {
+        return ResponseEncoder.encode(api, version, 0, response);
+      }
+      reason =
+          "encoding the response for %s would take more than %s bytes, an eighth of the heap; request fewer items, or increase the heap"
+              .formatted(account, BYTES_MAX);
+    } catch (RuntimeException e) {
+      reason = "the response for %s cannot be written: %s".formatted(account, e);
+    }
+    closeConnection(reason);
+    return null;
   }
 
   /** All bytes in their order: records lie outside of the others. */

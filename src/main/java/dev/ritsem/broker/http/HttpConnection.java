@@ -256,7 +256,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
           },
           context.executor());
     } catch (HttpException fault) {
-      responder.send(fault.document());
+      send(context, responder, fault.document());
     }
   }
 
@@ -488,8 +488,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       @Nullable Throwable failure,
       HttpCredentials visitor) {
     if (reply instanceof Document document) {
-      response = parts.bodies().claim(owner, document.body().remaining(), () -> close(context));
-      responder.send(document);
+      send(context, responder, document);
     } else if (reply instanceof HttpReply.LongText text) {
       responder.send(text);
     } else if (reply instanceof HttpReply.Dialogue parted) {
@@ -519,9 +518,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     parts.users().delayMs(visitor),
                     TimeUnit.MILLISECONDS);
       } else {
-        responder.send(fault.document());
+        send(context, responder, fault.document());
       }
     }
+  }
+
+  /** Charges a response until it is sent; also an error, which may quote much of the request. */
+  private void send(ChannelHandlerContext context, HttpResponder responder, Document document) {
+    response = parts.bodies().claim(owner, document.body().remaining(), () -> close(context));
+    responder.send(document);
   }
 
   private void stream(

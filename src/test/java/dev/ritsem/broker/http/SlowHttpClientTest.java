@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that take their time, in the channel's own time. */
 class SlowHttpClientTest {
@@ -60,7 +62,12 @@ class SlowHttpClientTest {
                                 .forEveryone()
                                 .answer(
                                     call ->
-                                        HttpReply.text("text/plain", "x".repeat(RESPONSE_BYTES))))),
+                                        HttpReply.text("text/plain", "x".repeat(RESPONSE_BYTES))),
+                            HttpRoute.get("/fault", "An error.")
+                                .answer(
+                                    call -> {
+                                      throw HttpException.badRequest("x");
+                                    }))),
                     new HttpUsers(
                         login,
                         new HttpSessions(Seeds.random(1), SystemClock.INSTANCE),
@@ -128,6 +135,20 @@ class SlowHttpClientTest {
 
     assertThat(channel.isOpen()).as("the oldest response of the client with the most").isFalse();
     assertThat(memory.used()).isEqualTo(3 * RESPONSE_BYTES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/missing", "/fault"})
+  void anErrorTakesMemoryUntilItIsReceived(String path) {
+    channel.pipeline().addLast(new FullSocket());
+    open();
+    send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    channel.runPendingTasks();
+    assertThat(memory.used()).isPositive();
+
+    channel.close();
+
+    assertThat(memory.used()).isZero();
   }
 
   /** The client's buffers are full: nothing is ever written. */

@@ -54,6 +54,8 @@ public interface CoordinatorStateMachine<E, Q> {
   /**
    * Topics were created or deleted, or have more partitions. Also called once after {@link
    * #loaded}.
+   *
+   * @param image has only its version, and the names, ids and partition counts of the topics
    */
   void topicsChanged(ClusterImage image, long nowMs, StateMachineOutput<E> output);
 

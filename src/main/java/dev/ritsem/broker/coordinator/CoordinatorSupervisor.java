@@ -22,7 +22,6 @@ import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -135,7 +134,10 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
 
   private final LoadSummary loads;
 
-  /** The image for all coordinators. Were it passed to each, each could keep another one. */
+  /**
+   * The image for all coordinators. Were it passed to each, each could keep another one. Entities
+   * do, until their next step, so it has nothing but the {@link TopicsImage#outline}.
+   */
   private final AtomicReference<ClusterImage> shown = new AtomicReference<>(ClusterImage.EMPTY);
 
   private ClusterImage image = ClusterImage.EMPTY;
@@ -173,15 +175,21 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
     }
     TopicsImage before = TopicsImage.of(image);
     image = changed.newest().get();
-    if (!sameRegistrations(before, TopicsImage.of(image))) {
+    if (!areSame(before, TopicsImage.of(image))) {
+      showTopics();
       led = leaderships();
       follow();
-      if (!sameTopics(before, TopicsImage.of(image))) {
-        shown.set(image);
-        running.values().forEach(one -> one.actor.tell(new PartitionCoordinator.TopicsChanged()));
-      }
     }
     return this;
+  }
+
+  private void showTopics() {
+    TopicsImage before = TopicsImage.of(shown.get());
+    TopicsImage outline = TopicsImage.of(image).outline(before);
+    if (!areSame(before, outline)) {
+      shown.set(image.withOnly(TopicsImage.PART, outline));
+      running.values().forEach(one -> one.actor.tell(new PartitionCoordinator.TopicsChanged()));
+    }
   }
 
   private Map<Integer, Leadership> leaderships() {
@@ -233,7 +241,6 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
     parts.handles().put(partition, handle);
     TopicIdPartition id = leadership.id();
     ActorRef<Command> self = getContext().getSelf();
-    shown.set(image);
     ActorRef<PartitionCoordinator.Command> actor =
         getContext()
             .spawnAnonymous(
@@ -314,24 +321,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
 
   // Compares references: images share the parts that did not change.
   @SuppressWarnings("ReferenceEquality")
-  private static boolean sameRegistrations(TopicsImage one, TopicsImage other) {
+  private static boolean areSame(TopicsImage one, TopicsImage other) {
     return one == other;
-  }
-
-  /** Whether topic names, topic ids and partition counts are the same. */
-  private static boolean sameTopics(TopicsImage one, TopicsImage other) {
-    if (one.size() != other.size()) {
-      return false;
-    }
-    // Both are ordered by name.
-    Iterator<TopicImage> counterparts = other.all().iterator();
-    for (TopicImage topic : one.all()) {
-      TopicImage counterpart = counterparts.next();
-      if (!counterpart.id().equals(topic.id())
-          || counterpart.partitions().size() != topic.partitions().size()) {
-        return false;
-      }
-    }
-    return true;
   }
 }

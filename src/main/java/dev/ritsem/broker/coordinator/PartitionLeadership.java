@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param replica finds the replica; null as long as it is not open
  * @param handle for other threads
  * @param onLoaded called once, when the coordinator accepts requests
- * @param image has the newest topics, and never goes back to an older one
+ * @param image has the outline of the newest topics, and never goes back to an older one
  */
 record PartitionLeadership(
     TopicIdPartition id,

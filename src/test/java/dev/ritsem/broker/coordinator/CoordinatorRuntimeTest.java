@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,6 +90,28 @@ class CoordinatorRuntimeTest {
         () -> {
           System.gc();
           return ofTheLoad.get() == null;
+        });
+  }
+
+  /** Each entity keeps the last image that it saw, and each may have seen another one. */
+  @Test
+  void entitiesDoNotKeepReplacedConfigs() {
+    broker.createTopic("another");
+    TopicId id = Objects.requireNonNull(TopicsImage.of(broker.image()).find("another")).id();
+    broker.publish(new TopicEvent.TopicConfigsChanged(id, Map.of("key", "v".repeat(9)), Set.of()));
+    WeakReference<?> replaced =
+        new WeakReference<>(
+            Objects.requireNonNull(TopicsImage.of(broker.image()).find(id)).configs().get("key"));
+    serve(1);
+    add(1);
+
+    broker.publish(new TopicEvent.TopicConfigsChanged(id, Map.of(), Set.of("key")));
+
+    Patience.await(
+        "the value is collected",
+        () -> {
+          System.gc();
+          return replaced.get() == null;
         });
   }
 

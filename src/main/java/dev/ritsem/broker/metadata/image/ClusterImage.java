@@ -102,6 +102,11 @@ public final class ClusterImage {
     return new ClusterImage(version, clusterId, controllerId, controllerEpoch, next);
   }
 
+  /** A copy with the same version and no other part than this one. */
+  public <P> ClusterImage withOnly(ImagePart<P> part, P value) {
+    return new ClusterImage(version, clusterId, controllerId, controllerEpoch, Map.of(part, value));
+  }
+
   ClusterImage withClusterId(String id) {
     return new ClusterImage(version, id, controllerId, controllerEpoch, parts);
   }

@@ -29,6 +29,10 @@ public record TopicImage(
 
   private static final String REMOTE_STORAGE = TopicSettings.REMOTE_STORAGE_ENABLE.name();
 
+  /** Stands for each partition of an {@link #outline}. */
+  private static final PartitionRegistration UNKNOWN =
+      new PartitionRegistration(List.of(new BrokerId(0)), List.of(new BrokerId(0)), null, 0, 0);
+
   public TopicImage {
     partitions = List.copyOf(partitions);
     configs = Collections.unmodifiableMap(new TreeMap<>(configs));
@@ -71,6 +75,17 @@ public record TopicImage(
    */
   public int replicationFactor() {
     return partitions.get(0).targetReplicas().size();
+  }
+
+  /** A copy with only the name, the id and the number of partitions, which have no leader. */
+  TopicImage outline() {
+    return new TopicImage(name, id, Collections.nCopies(partitions.size(), UNKNOWN), Map.of());
+  }
+
+  boolean hasOutlineOf(TopicImage other) {
+    return name.equals(other.name)
+        && id.equals(other.id)
+        && partitions.size() == other.partitions.size();
   }
 
   TopicImage withConfigs(Map<String, String> nextConfigs) {

@@ -6,6 +6,8 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePart;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,37 @@ public record TopicsImage(
   /** The partitions of all topics; counted at each call. */
   public long partitionCount() {
     return all().stream().mapToLong(topic -> topic.partitions().size()).sum();
+  }
+
+  /**
+   * The topics with only their names, ids and numbers of partitions.
+   *
+   * @param earlier an outline to share the unchanged topics with; it is returned if all are
+   */
+  public TopicsImage outline(TopicsImage earlier) {
+    TopicsImage kept = earlier;
+    Map<TopicId, TopicImage> added = new HashMap<>();
+    // Both are ordered by name.
+    Iterator<TopicImage> rest = earlier.all().iterator();
+    TopicImage old = nextOf(rest);
+    for (TopicImage topic : all()) {
+      boolean isKept = false;
+      for (; old != null && old.name().compareTo(topic.name()) <= 0; old = nextOf(rest)) {
+        isKept = old.hasOutlineOf(topic);
+        kept = isKept ? kept : kept.minus(old.id());
+      }
+      if (!isKept) {
+        added.put(topic.id(), topic.outline());
+      }
+    }
+    for (; old != null; old = nextOf(rest)) {
+      kept = kept.minus(old.id());
+    }
+    return added.isEmpty() ? kept : kept.put(added);
+  }
+
+  private static @Nullable TopicImage nextOf(Iterator<TopicImage> topics) {
+    return topics.hasNext() ? topics.next() : null;
   }
 
   TopicsImage plus(TopicImage topic) {

@@ -8,8 +8,6 @@ import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeatResult.EndpointPartitions;
-import dev.ritsem.broker.metadata.topic.TopicImage;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,9 +36,12 @@ final class StreamsEndpoints {
   private int epoch;
 
   /** Of the current subtopologies; see {@link #inputsOf}. */
-  private Map<String, List<String>> inputs = Map.of();
+  private Map<String, List<InputTopic>> inputs = Map.of();
 
   private long inputBytes;
+  private long topicsVersion;
+
+  private record InputTopic(String name, int partitions) {}
 
   private record Server(Endpoint endpoint, AssignedTasks tasks) {
     long heapBytes() {
@@ -76,30 +77,26 @@ final class StreamsEndpoints {
   List<EndpointPartitions> update(StreamsGroupCore core) {
     Assignment now = assignmentOf(core.state());
     epoch += now.equals(current) ? 0 : 1;
-    if (!now.subtopologies().equals(current.subtopologies())) {
-      inputs = inputsOf(now.subtopologies());
+    if (!now.subtopologies().equals(current.subtopologies())
+        || topicsVersion != core.topicsVersion()) {
+      topicsVersion = core.topicsVersion();
+      inputs = inputsOf(now.subtopologies(), core);
       inputBytes = HeapSize.of(inputs);
     }
     current = now;
-    return new View(now.servers(), inputs, inputBytes, core.topics());
+    return new View(now.servers(), inputs, inputBytes);
   }
 
   /** The endpoints at one moment. */
   static final class View extends AbstractList<EndpointPartitions> {
     private final List<Server> servers;
-    private final Map<String, List<String>> inputs;
+    private final Map<String, List<InputTopic>> inputs;
     private final long inputBytes;
-    private final TopicsImage topics;
 
-    private View(
-        List<Server> servers,
-        Map<String, List<String>> inputs,
-        long inputBytes,
-        TopicsImage topics) {
+    private View(List<Server> servers, Map<String, List<InputTopic>> inputs, long inputBytes) {
       this.servers = servers;
       this.inputs = inputs;
       this.inputBytes = inputBytes;
-      this.topics = topics;
     }
 
     @Override
@@ -109,8 +106,8 @@ final class StreamsEndpoints {
       copies.addAll(server.tasks().warmup());
       return new EndpointPartitions(
           server.endpoint(),
-          partitions(inputs, topics, server.tasks().active()),
-          partitions(inputs, topics, copies));
+          partitions(inputs, server.tasks().active()),
+          partitions(inputs, copies));
     }
 
     @Override
@@ -147,28 +144,33 @@ final class StreamsEndpoints {
    * several name it, it counts for the first, so that a partition is listed once for each copy of
    * one task.
    */
-  private static Map<String, List<String>> inputsOf(List<Subtopology> subtopologies) {
-    Map<String, List<String>> inputs = new HashMap<>();
+  private static Map<String, List<InputTopic>> inputsOf(
+      List<Subtopology> subtopologies, StreamsGroupCore core) {
+    Map<String, List<InputTopic>> inputs = new HashMap<>();
     Set<String> seen = new HashSet<>();
     for (Subtopology subtopology : subtopologies) {
-      inputs.put(subtopology.id(), subtopology.inputs().stream().filter(seen::add).toList());
+      inputs.put(
+          subtopology.id(),
+          subtopology.inputs().stream()
+              .filter(seen::add)
+              .map(name -> new InputTopic(name, core.partitions(name)))
+              .toList());
     }
     return inputs;
   }
 
   /** The partitions of the input topics that belong to the tasks. */
   private static SortedMap<String, SortedSet<Integer>> partitions(
-      Map<String, List<String>> inputs, TopicsImage topics, SortedSet<TaskId> tasks) {
+      Map<String, List<InputTopic>> inputs, SortedSet<TaskId> tasks) {
     SortedMap<String, SortedSet<Integer>> partitions = new TreeMap<>();
     for (Map.Entry<String, List<Integer>> subtopology : TaskId.bySubtopology(tasks).entrySet()) {
       List<Integer> numbers = subtopology.getValue();
-      for (String name : inputs.getOrDefault(subtopology.getKey(), List.of())) {
-        TopicImage topic = topics.find(name);
-        int count = topic == null ? 0 : topic.partitions().size();
+      for (InputTopic topic : inputs.getOrDefault(subtopology.getKey(), List.of())) {
         numbers.stream()
-            .takeWhile(number -> number < count)
+            .takeWhile(number -> number < topic.partitions())
             .forEach(
-                number -> partitions.computeIfAbsent(name, first -> new TreeSet<>()).add(number));
+                number ->
+                    partitions.computeIfAbsent(topic.name(), first -> new TreeSet<>()).add(number));
       }
     }
     return partitions;

@@ -47,6 +47,7 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
   private final TaskReports reports = new TaskReports();
   private final TaskPositions positions = new TaskPositions();
   private TopicsImage topics = TopicsImage.EMPTY;
+  private long topicsVersion;
 
   /** The topology with the topics of the image; null if it has to be computed. */
   private @Nullable ResolvedTopology resolved;
@@ -83,6 +84,7 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
 
   void topicsAre(TopicsImage newTopics) {
     topics = newTopics;
+    topicsVersion++;
     if (resolved != null && TopicsHash.of(topicNames(), topics) != resolvedHash) {
       resolved = null;
     }
@@ -107,8 +109,9 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     return topology == null ? null : resolved;
   }
 
-  TopicsImage topics() {
-    return topics;
+  /** Increases whenever the topics change. */
+  long topicsVersion() {
+    return topicsVersion;
   }
 
   int partitions(String topic) {

@@ -13,6 +13,7 @@ import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.streams.StreamsGroupDriver.Beat;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +157,20 @@ class ExpensiveTopologiesTest {
     var other = group.tell(Beat.join("n", "q").running(reading("0", 1))).response();
 
     assertThat(other.heapBytes()).isGreaterThan(PARTITIONS * 40L);
+  }
+
+  /** A response may wait for minutes, and each could keep other topics. */
+  @Test
+  void aResultDoesNotKeepTheTopics() {
+    group.topic("in", 2);
+    group.tell(Beat.join("m", "p").running(reading("0", 1)).querying(new Endpoint("host", 1), 0));
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+
+    var endpoints = Objects.requireNonNull(group.beat("m", 1, null).endpoints());
+
+    assertThat(endpoints.get(0).active().get("in")).hasSize(2);
+    assertThat(endpoints.getClass().getDeclaredFields())
+        .noneMatch(field -> field.getType().equals(TopicsImage.class));
   }
 
   @Test

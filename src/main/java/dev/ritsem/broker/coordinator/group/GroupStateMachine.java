@@ -332,7 +332,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
 
   @Override
   public long heapBytes() {
-    long bytes = GROUP_BYTES + offsets.heapBytes();
+    long bytes = GROUP_BYTES + offsets.heapBytes() + expiry.heapBytes();
     for (GroupProtocol protocol : protocols) {
       bytes += protocol.heapBytes();
     }

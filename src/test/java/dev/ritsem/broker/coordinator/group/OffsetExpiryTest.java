@@ -3,13 +3,19 @@ package dev.ritsem.broker.coordinator.group;
 import static dev.ritsem.broker.coordinator.group.GroupDriver.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.StateMachineDriver;
 import dev.ritsem.broker.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
 import dev.ritsem.broker.coordinator.group.type.CommitValidator;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
+import dev.ritsem.broker.metrics.Metrics;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +155,81 @@ class OffsetExpiryTest {
     group.driver.endTransaction(7, true);
 
     assertThat(group.offsets().toString()).isEqualTo("{stays-0=3}");
+  }
+
+  @Test
+  void offsetsThatWaitForTheirRemovalAreChargedButNotKept() {
+    ClusterImage before = GroupDriver.with(ClusterImage.EMPTY, "t", ID);
+    group.driver.topics(before);
+    CommitOffsets.Partition[] offsets =
+        IntStream.range(0, MORE_THAN_A_BATCH)
+            .mapToObj(partition -> at("t", partition, 1))
+            .toArray(CommitOffsets.Partition[]::new);
+    group.commitInTransaction(7, offsets);
+    group.driver.topics(before.apply(new TopicDeleted(ID)));
+
+    group.driver.endTransaction(7, false);
+
+    assertThat(group.driver.machine().heapBytes()).isGreaterThan((MORE_THAN_A_BATCH - 1_000) * 50);
+    group.driver.advanceMs(100);
+    assertThat(group.driver.machine().heapBytes()).isLessThan(10_000);
+  }
+
+  /** A long ID allows three removals at a time, and each covers all transactions. */
+  @Test
+  void offsetsThatAreGoneDoNotCountAsRemovals() {
+    String groupId = "g".repeat(32_000);
+    var driver =
+        new StateMachineDriver<>(
+            groupId,
+            id ->
+                new GroupStateMachine(
+                    id,
+                    GroupDriver.SETTINGS,
+                    group.classic,
+                    group.consumer,
+                    List.of(),
+                    new GroupMeters(new Metrics())),
+            GroupTypes.RECORDS);
+    ClusterImage before = GroupDriver.with(ClusterImage.EMPTY, "t", ID);
+    driver.topics(before);
+    for (long producerId = 0; producerId < 100; producerId++) {
+      driver.tell(
+          new CommitOffsets(
+              groupId,
+              new CommitterIdentity("", null, -1, true, 3),
+              -1,
+              new ProducerIdAndEpoch(producerId, (short) 0),
+              List.of(at("t", 0, 1)),
+              new Answer<>()));
+    }
+
+    driver.topics(before.apply(new TopicDeleted(ID)));
+
+    assertThat(driver.machine().heapBytes()).isLessThan(5_000);
+  }
+
+  /** The commit after a rollback has the number of the one that was refused. */
+  @Test
+  void aRefusedCommitOfADeletedTopicIsNotMistakenForALaterOne() {
+    ClusterImage before = GroupDriver.with(ClusterImage.EMPTY, "t", ID);
+    group.driver.topics(before);
+    group.commit(
+        IntStream.range(0, MORE_THAN_A_BATCH)
+            .mapToObj(partition -> at("t", partition, 1))
+            .toArray(CommitOffsets.Partition[]::new));
+    group.driver.holdAppends();
+    group.commit("t", MORE_THAN_A_BATCH, 1);
+    group.driver.topics(
+        GroupDriver.with(before.apply(new TopicDeleted(ID)), "t", new TopicId(6, 6)));
+    group.driver.refuseNext(ErrorCode.NOT_ENOUGH_REPLICAS);
+    group.driver.releaseAppends();
+
+    group.driver.advanceMs(1);
+    group.commit("t", MORE_THAN_A_BATCH, 9);
+    group.driver.advanceMs(100);
+
+    assertThat(group.fetch("t", MORE_THAN_A_BATCH, false).offset()).isEqualTo(9);
   }
 
   @Test

@@ -1,9 +1,12 @@
 package dev.ritsem.broker.coordinator.group.offset;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.offset.OffsetsState.Entry;
+import dev.ritsem.broker.coordinator.group.offset.OffsetsState.EntryId;
 import dev.ritsem.broker.coordinator.group.record.CommittedOffset;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.type.CommitValidator;
@@ -31,9 +34,13 @@ public final class OffsetExpiry {
   /** Each removal repeats the group ID, which may be long. */
   private static final int ID_CHARACTERS_AT_ONCE = 100_000;
 
+  /** An {@link EntryId} in the queue, without the name of its topic. */
+  private static final int NOTED_BYTES = 70;
+
   private final GroupOffsets offsets;
   private final OffsetSettings settings;
-  private final Deque<Entry> ofDeletedTopics = Shrinking.deque();
+  private final Deque<EntryId> ofDeletedTopics = Shrinking.deque();
+  private long notedBytes;
   private @Nullable TopicsImage topics;
   private boolean hasMembers;
 
@@ -132,10 +139,20 @@ public final class OffsetExpiry {
         deleted = isDeleted(entry, before, next);
       }
       if (deleted) {
-        ofDeletedTopics.add(entry);
+        ofDeletedTopics.add(EntryId.of(entry));
+        notedBytes += bytesToNote(entry.partition());
       }
       last = entry;
     }
+  }
+
+  private static long bytesToNote(TopicPartition partition) {
+    return NOTED_BYTES + HeapSize.of(partition.topic());
+  }
+
+  /** About what waits for {@link #removeOfDeletedTopics}, which the offsets may have dropped. */
+  public long heapBytes() {
+    return notedBytes;
   }
 
   private static boolean isOfSameTopic(Entry entry, Entry other) {
@@ -161,11 +178,15 @@ public final class OffsetExpiry {
    * @return whether there are more to remove
    */
   public boolean removeOfDeletedTopics(StateMachineOutput<GroupEvent> output) {
-    for (int i = 0; i < removalsAtOnce() && !ofDeletedTopics.isEmpty(); i++) {
-      Entry noted = ofDeletedTopics.remove();
+    int count = Math.min(REMOVALS_AT_ONCE, ofDeletedTopics.size());
+    int removed = 0;
+    for (int i = 0; i < count && removed < removalsAtOnce(); i++) {
+      EntryId noted = ofDeletedTopics.remove();
+      notedBytes -= bytesToNote(noted.partition());
       // The topic may have been created again, with a newer offset.
       if (offsets.state().contains(noted)) {
         offsets.remove(noted.partition(), output);
+        removed++;
       }
     }
     return !ofDeletedTopics.isEmpty();

@@ -37,6 +37,21 @@ record OffsetsState(
   /** The offset of one partition and the number of its commit. */
   record Entry(TopicPartition partition, CommittedOffset offset, long order) {}
 
+  /**
+   * Identifies an entry without keeping its metadata.
+   *
+   * @param timestampMs of the commit, whose number is used again if it is rolled back
+   */
+  record EntryId(TopicPartition partition, long order, long timestampMs) {
+    static EntryId of(Entry entry) {
+      return new EntryId(entry.partition(), entry.order(), entry.offset().commitTimestampMs());
+    }
+
+    boolean isOf(@Nullable Entry entry) {
+      return entry != null && equals(of(entry));
+    }
+  }
+
   /** The newest offsets in a producer's open transaction. */
   record Transaction(PersistentMap<TopicPartition, Entry> offsets) {}
 
@@ -54,10 +69,10 @@ record OffsetsState(
   }
 
   /** Whether this commit is still the newest of its partition, or is in an open transaction. */
-  boolean contains(Entry entry) {
-    return entry.equals(committed.get(entry.partition()))
+  boolean contains(EntryId entry) {
+    return entry.isOf(committed.get(entry.partition()))
         || producersOf(entry.partition()).values().stream()
-            .anyMatch(id -> entry.equals(offsetsOf(id).get(entry.partition())));
+            .anyMatch(id -> entry.isOf(offsetsOf(id).get(entry.partition())));
   }
 
   /** How much a commit adds to {@link #heapBytes}; negative if it replaces a larger one. */

@@ -6,6 +6,7 @@ import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.wire.record.FieldWriter;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -70,6 +71,25 @@ final class GroupMembers {
 
   /** Null without members. */
   private @Nullable String leader;
+
+  /** Null if the members have changed since it was made. */
+  private @Nullable LeaderList leaderList;
+
+  private record LeaderList(@Nullable String protocolName, List<JoinGroupResult.Member> members) {}
+
+  /** All members, for the leader. Its responses share the list, however often it asks. */
+  List<JoinGroupResult.Member> listed(@Nullable String protocolName) {
+    if (leaderList == null || !Objects.equals(leaderList.protocolName(), protocolName)) {
+      List<JoinGroupResult.Member> all = new ArrayList<>(members.size());
+      for (ClassicMember one : members.values()) {
+        all.add(
+            new JoinGroupResult.Member(
+                one.memberId(), one.instanceId(), one.metadata(protocolName)));
+      }
+      leaderList = new LeaderList(protocolName, List.copyOf(all));
+    }
+    return leaderList.members();
+  }
 
   Collection<ClassicMember> members() {
     return Collections.unmodifiableCollection(members.values());
@@ -194,6 +214,7 @@ final class GroupMembers {
   /** Removes all members. None may have a pending request. */
   void clear() {
     members.clear();
+    leaderList = null;
     memberIdsByInstance.clear();
     pending.clear();
     supportedProtocols.clear();
@@ -400,6 +421,7 @@ final class GroupMembers {
   }
 
   private void count(ClassicMember member, int change) {
+    leaderList = null;
     List<ClassicProtocol> protocols = member.protocols();
     memberBytes += change * (MEMBER_BYTES + textBytes(member, HeapSize::of) + heapBytes(protocols));
     topicBytes += change * topicBytes(protocols);

@@ -30,6 +30,9 @@ public record JoinGroupResult(
   /** The generation in a response with an error. */
   public static final int NO_GENERATION = -1;
 
+  /** A {@link Member}, without the contents of its ids and metadata. */
+  private static final int MEMBER_BYTES = 150;
+
   public JoinGroupResult {
     members = List.copyOf(members);
   }
@@ -39,7 +42,19 @@ public record JoinGroupResult(
    *
    * @param metadata the member's metadata for the chosen protocol
    */
-  public record Member(String memberId, @Nullable String instanceId, Bytes metadata) {}
+  public record Member(String memberId, @Nullable String instanceId, Bytes metadata) {
+    long heapBytes() {
+      long characters = (long) memberId.length() + (instanceId == null ? 0 : instanceId.length());
+      return MEMBER_BYTES + Character.BYTES * characters + metadata.length();
+    }
+  }
+
+  /**
+   * About what its members keep in the heap. The group shares them, but may drop them at any time.
+   */
+  public long heapBytes() {
+    return members.stream().mapToLong(Member::heapBytes).sum();
+  }
 
   /** A response with an error. */
   public static JoinGroupResult refusal(String memberId, ErrorCode error) {

@@ -3,7 +3,6 @@ package dev.ritsem.broker.coordinator.group.classic;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
-import dev.ritsem.broker.coordinator.group.classic.JoinGroupResult.Member;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,18 +203,7 @@ final class Rebalances {
         leader == null ? "" : leader,
         false,
         member.memberId(),
-        withMembers ? members() : List.of());
-  }
-
-  /** All members, for the leader. */
-  List<Member> members() {
-    List<Member> members = new ArrayList<>(groupMembers.size());
-    for (ClassicMember member : groupMembers.members()) {
-      members.add(
-          new Member(
-              member.memberId(), member.instanceId(), member.metadata(group.protocolName())));
-    }
-    return members;
+        withMembers ? groupMembers.listed(group.protocolName()) : List.of());
   }
 
   /** Fails pending SyncGroup requests. */

@@ -14,11 +14,13 @@ import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.GroupLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -69,18 +71,23 @@ public final class JoinGroupHandler implements RequestHandler<JoinGroupRequestDa
             dynamic && version >= FIRST_VERSION_WITH_MEMBER_ID_REQUIRED,
             version >= FIRST_VERSION_WITH_SKIPPED_ASSIGNMENT,
             request.reason(),
-            CoordinatorReply.to(
-                reply,
-                (JoinGroupResult answer) -> {
+            // The leader's response is as large as the group, so it is built in the turn of its
+            // client.
+            new CoordinatorReply<JoinGroupResult, Supplier<ApiMessage>>(
+                answer -> {
+                  reply.hold(answer.heapBytes());
                   if (dynamic && answer.error() == ErrorCode.NONE) {
                     connections.update(context.connection(), request.groupId(), answer.memberId());
                   }
-                  return answer(answer, version);
+                  return () -> answer(answer, version);
                 },
                 refusal ->
-                    answer(
-                        JoinGroupResult.refusal(JoinGroup.UNKNOWN_MEMBER_ID, refusal.error()),
-                        version))));
+                    () ->
+                        answer(
+                            JoinGroupResult.refusal(JoinGroup.UNKNOWN_MEMBER_ID, refusal.error()),
+                            version),
+                reply::sendLazily,
+                reply)));
   }
 
   private static void check(JoinGroupRequestData request) {

@@ -45,6 +45,17 @@ class ClassicGroupMemoryTest {
   }
 
   @Test
+  void theResponsesToALeaderShareTheListOfMembers() {
+    var leader = group.tell(join());
+    group.tell(join());
+    group.advanceMs(GroupUnderTest.QUIET_MS);
+
+    var again = group.tell(join().as(leader.response().memberId()));
+
+    assertThat(again.response().members()).hasSize(2).isSameAs(leader.response().members());
+  }
+
+  @Test
   void namesThatCannotBeTopicsAreNotKept() {
     Bytes subscription = subscription(List.of("t", "t".repeat(250), "\u20ac"));
 

@@ -17,12 +17,19 @@ import dev.ritsem.broker.coordinator.group.classic.SyncGroupResult;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
+import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.HandlerCalls.FutureReply;
 import dev.ritsem.broker.server.handler.RecordedGroups;
+import dev.ritsem.testing.Replaced;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -118,6 +125,25 @@ class ClassicGroupHandlersTest {
     assertThat(response.memberId()).isEqualTo("m-9");
     assertThat(response.protocolName()).isEqualTo(version >= 7 ? null : "");
     assertThat(response.generationId()).isEqualTo(-1);
+  }
+
+  /** It is as large as the group, and a leader can ask for it thousands of times at once. */
+  @Test
+  void theResponseToAJoinIsChargedAndLeftToTheConnection() {
+    groups.on(JoinGroup.class, asked -> asked.reply().send(leading("m-1")));
+    List<String> calls = new ArrayList<>();
+    Reply reply =
+        Replaced.methods(
+            Reply.class,
+            new FutureReply(new CompletableFuture<>(), new AtomicLong()),
+            Map.of("hold", all -> calls.add("hold"), "sendLazily", all -> calls.add("lazily")));
+
+    join.handle(
+        joining(),
+        new RequestContext(connection, ApiKeys.JOIN_GROUP, (short) 9, 0, "c", false),
+        reply);
+
+    assertThat(calls).containsExactly("hold", "lazily");
   }
 
   @Test

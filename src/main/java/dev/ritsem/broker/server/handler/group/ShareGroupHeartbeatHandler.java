@@ -39,6 +39,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShareGroupHeartbeatHandler
     implements RequestHandler<ShareGroupHeartbeatRequestData> {
+  /** Of an assignment in the heap, without the partitions. */
+  private static final long TOPIC_BYTES = 150;
+
+  private static final long PARTITION_BYTES = 56;
+
   private final ShareVersion version;
   private final GroupCoordinator groups;
   private final MemberConnections connections;
@@ -122,13 +127,25 @@ public final class ShareGroupHeartbeatHandler
           context.connection(),
           request.groupId(),
           result.memberEpoch() < 0 ? null : request.memberId());
-      reply.send(
-          new ShareGroupHeartbeatResponseData()
-              .setMemberId(request.memberId())
-              .setMemberEpoch(result.memberEpoch())
-              .setHeartbeatIntervalMs(result.heartbeatIntervalMs())
-              .setAssignment(assignment == null ? null : answer(assignment)));
+      // The group shares the assignment, so the copy is made in the turn of the client.
+      Map<TopicId, SortedSet<Integer>> assigned = assignment;
+      if (assigned != null) {
+        reply.hold(heapBytes(assigned));
+      }
+      reply.sendLazily(
+          () ->
+              new ShareGroupHeartbeatResponseData()
+                  .setMemberId(request.memberId())
+                  .setMemberEpoch(result.memberEpoch())
+                  .setHeartbeatIntervalMs(result.heartbeatIntervalMs())
+                  .setAssignment(assigned == null ? null : answer(assigned)));
     }
+  }
+
+  private static long heapBytes(Map<TopicId, SortedSet<Integer>> assignment) {
+    return assignment.values().stream()
+        .mapToLong(one -> TOPIC_BYTES + PARTITION_BYTES * one.size())
+        .sum();
   }
 
   private static Assignment answer(Map<TopicId, SortedSet<Integer>> assignment) {

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
@@ -43,6 +44,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
@@ -70,7 +78,8 @@ class ConsoleLoadTest {
   private final List<ApiMessage> requests = new CopyOnWriteArrayList<>();
   private final List<Runnable> schemaTasks = new CopyOnWriteArrayList<>();
   private final CompletableFuture<ApiMessage> response = new CompletableFuture<>();
-  private final BrokerClient brokers =
+  private BrokerClient brokersOfUsers = REGISTRY;
+  private BrokerClient brokers =
       (broker, api, request, version) -> {
         if (!Set.of(ApiKeys.FIND_COORDINATOR, ApiKeys.LIST_OFFSETS, ApiKeys.LIST_TRANSACTIONS)
             .contains(api)) {
@@ -125,6 +134,57 @@ class ConsoleLoadTest {
 
     unused = call(routes, "bob", "GET", "/api/topics/c/schema", Map.of());
     assertThat(schemaTasks).hasSize(2);
+  }
+
+  @Test
+  void theBatchOfARecordToResendIsReadOnTheUsersThread() {
+    brokersOfUsers = brokers;
+    String body = "{\"records\":[{\"partition\":0,\"offset\":0}]}";
+
+    var reply = call(actions(), "ada", "POST", "/api/topics/orders/resend", Map.of(), body);
+
+    assertThat(reply).isNotDone();
+    assertThat(schemaTasks).hasSize(1);
+    schemaTasks.get(0).run();
+    assertThat(reply)
+        .failsWithin(Duration.ZERO)
+        .withThrowableOfType(ExecutionException.class)
+        .withMessageContaining("is not a dead letter");
+  }
+
+  /** The bytes end too early, so Kafka's parser would fail. */
+  @ParameterizedTest
+  @CsvSource({"GET, /api/groups/g/members, 0", "DELETE, /api/groups/g/members/m, 1"})
+  void kafkaDoesNotParseTheAssignmentOfAClassicMember(String method, String path, int leaves) {
+    DescribedGroup group =
+        new DescribedGroup()
+            .setGroupId("g")
+            .setGroupState("Stable")
+            .setProtocolType("consumer")
+            .setMembers(
+                List.of(
+                    new DescribedGroupMember()
+                        .setMemberId("m")
+                        .setMemberAssignment(new byte[] {0, 0, 0, 0, 0, 1})));
+    brokers =
+        (broker, api, request, version) -> {
+          requests.add(request);
+          return switch (api) {
+            case FIND_COORDINATOR ->
+                CompletableFuture.completedFuture(
+                    new FindCoordinatorResponseData()
+                        .setCoordinators(List.of(new Coordinator().setKey("g").setNodeId(1))));
+            case CONSUMER_GROUP_DESCRIBE ->
+                CompletableFuture.failedFuture(new UnsupportedVersionException("classic only"));
+            case DESCRIBE_GROUPS ->
+                CompletableFuture.completedFuture(
+                    new DescribeGroupsResponseData().setGroups(List.of(group)));
+            default -> response;
+          };
+        };
+
+    assertThat(call(actions(), "ada", method, path, Map.of())).isNotCompletedExceptionally();
+    assertThat(requests).filteredOn(LeaveGroupRequestData.class::isInstance).hasSize(leaves);
   }
 
   /** Only the pager of a search, which has the page, refers to its decoder. */
@@ -225,7 +285,9 @@ class ConsoleLoadTest {
                 (proxy, method, arguments) ->
                     switch (method.getName()) {
                       case "nodeId" -> NODE;
-                      case "brokersOf" -> REGISTRY;
+                      case "clock" -> clock;
+                      case "memory" -> MemoryBudget.unlimited();
+                      case "brokersOf" -> brokersOfUsers;
                       default -> AdminConnection.over(new ClusterClient(brokers, NODE), retries, 1);
                     });
     return new HttpRoutes(
@@ -240,6 +302,16 @@ class ConsoleLoadTest {
 
   private static CompletableFuture<HttpReply> call(
       HttpRoutes routes, String user, String method, String path, Map<String, List<String>> query) {
+    return call(routes, user, method, path, query, "");
+  }
+
+  private static CompletableFuture<HttpReply> call(
+      HttpRoutes routes,
+      String user,
+      String method,
+      String path,
+      Map<String, List<String>> query,
+      String body) {
     HttpRoutes.Found found = routes.find(method, path);
     RequestAccess access =
         new RequestAccess(
@@ -251,7 +323,9 @@ class ConsoleLoadTest {
     return found
         .path()
         .answer()
-        .apply(new HttpCall(found.values(), query, EmptyHttpHeaders.INSTANCE, access, false))
+        .apply(
+            new HttpCall(found.values(), query, EmptyHttpHeaders.INSTANCE, access, false)
+                .with(body.getBytes(UTF_8)))
         .toCompletableFuture();
   }
 }

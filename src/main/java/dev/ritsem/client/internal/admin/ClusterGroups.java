@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.admin;
 
 import akka.Done;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.admin.PartitionsRejectedException;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.ClusterQueries;
@@ -19,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.internals.AlterConsumerGroupOffsetsHandler;
 import org.apache.kafka.clients.admin.internals.CoordinatorKey;
@@ -28,14 +28,20 @@ import org.apache.kafka.clients.admin.internals.DeleteConsumerGroupsHandler;
 import org.apache.kafka.clients.admin.internals.DescribeConsumerGroupsHandler;
 import org.apache.kafka.clients.admin.internals.DescribeStreamsGroupsHandler;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
@@ -113,7 +119,7 @@ public final class ClusterGroups {
             found -> {
               ConsumerGroupDescription group = found.get(groupId);
               if (group == null) {
-                throw new GroupIdNotFoundException("Group " + groupId + " not found.");
+                throw notFound(groupId);
               }
               return group;
             });
@@ -174,46 +180,116 @@ public final class ClusterGroups {
                 .thenApply(deleted -> Done.getInstance()));
   }
 
+  /**
+   * The members of a consumer group; fails if it does not exist. Nodes use this instead of {@link
+   * #describe}, whose sets of partitions take quadratic time if a member has chosen equal hashes.
+   */
+  public CompletionStage<List<MemberOutline>> members(String groupId) {
+    return retries.run(
+        "Describing group " + groupId,
+        () ->
+            coordinator(groupId)
+                .thenCompose(
+                    broker ->
+                        consumerMembers(broker, groupId)
+                            .exceptionallyCompose(
+                                failure ->
+                                    mayBeClassic(CompletionCause.of(failure))
+                                        ? classicMembers(broker, groupId)
+                                        : CompletableFuture.failedFuture(failure))));
+  }
+
+  private CompletionStage<BrokerId> coordinator(String groupId) {
+    return cluster
+        .coordinators(CoordinatorType.GROUP, List.of(groupId))
+        .thenApply(found -> found.all().values().iterator().next());
+  }
+
+  private static boolean mayBeClassic(Throwable failure) {
+    return failure instanceof GroupIdNotFoundException
+        || failure instanceof UnsupportedVersionException;
+  }
+
+  private CompletionStage<List<MemberOutline>> consumerMembers(BrokerId broker, String groupId) {
+    return cluster
+        .at(
+            broker,
+            ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            new ConsumerGroupDescribeRequestData().setGroupIds(List.of(groupId)),
+            ConsumerGroupDescribeResponseData.class)
+        .thenApply(
+            response -> {
+              var group = response.groups().get(0);
+              ClusterClient.throwIfFailed(
+                  group.errorCode(), "Group " + groupId, group.errorMessage());
+              return group.members().stream().map(MemberOutline::of).toList();
+            });
+  }
+
+  private CompletionStage<List<MemberOutline>> classicMembers(BrokerId broker, String groupId) {
+    return cluster
+        .at(
+            broker,
+            ApiKeys.DESCRIBE_GROUPS,
+            new DescribeGroupsRequestData().setGroups(List.of(groupId)),
+            DescribeGroupsResponseData.class)
+        .thenApply(
+            response -> {
+              var group = response.groups().get(0);
+              ClusterClient.throwIfFailed(
+                  group.errorCode(), "Group " + groupId, group.errorMessage());
+              // Brokers before Apache Kafka 4.0 return a missing group as a dead one.
+              if (GroupState.parse(group.groupState()) == GroupState.DEAD) {
+                throw notFound(groupId);
+              }
+              String type = group.protocolType();
+              if (!type.isEmpty() && !type.equals(ConsumerProtocol.PROTOCOL_TYPE)) {
+                throw new IllegalArgumentException(
+                    "Group %s is not a consumer group (%s).".formatted(groupId, type));
+              }
+              return group.members().stream().map(MemberOutline::of).toList();
+            });
+  }
+
+  private static GroupIdNotFoundException notFound(String groupId) {
+    return new GroupIdNotFoundException("Group " + groupId + " not found.");
+  }
+
   /** Has a member leave. One that still runs joins again. */
   public CompletionStage<Done> removeMember(String groupId, String memberId) {
-    return describe(groupId)
+    return members(groupId)
         .thenCompose(
-            group -> {
-              MemberDescription member =
-                  group.members().stream()
-                      .filter(one -> one.consumerId().equals(memberId))
+            members -> {
+              MemberOutline member =
+                  members.stream()
+                      .filter(one -> one.id().equals(memberId))
                       .findFirst()
                       .orElseThrow(
                           () ->
                               new UnknownMemberIdException(
                                   "Group %s has no member %s.".formatted(groupId, memberId)));
-              boolean isClassic =
-                  group.type() == GroupType.CLASSIC || !member.upgraded().orElse(true);
               return retries.run(
                   "Removing a member of group " + groupId,
                   () ->
-                      cluster
-                          .coordinators(CoordinatorType.GROUP, List.of(groupId))
+                      coordinator(groupId)
                           .thenCompose(
-                              found -> {
-                                BrokerId broker = found.all().values().iterator().next();
-                                return isClassic
-                                    ? leaveClassic(broker, groupId, member)
-                                    : leave(broker, groupId, member);
-                              }));
+                              broker ->
+                                  member.isClassic()
+                                      ? leaveClassic(broker, groupId, member)
+                                      : leave(broker, groupId, member)));
             });
   }
 
   private CompletionStage<Done> leaveClassic(
-      BrokerId broker, String groupId, MemberDescription member) {
+      BrokerId broker, String groupId, MemberOutline member) {
     LeaveGroupRequestData request =
         new LeaveGroupRequestData()
             .setGroupId(groupId)
             .setMembers(
                 List.of(
                     new MemberIdentity()
-                        .setMemberId(member.consumerId())
-                        .setGroupInstanceId(member.groupInstanceId().orElse(null))
+                        .setMemberId(member.id())
+                        .setGroupInstanceId(member.instance())
                         .setReason("removed by an administrator")));
     return cluster
         .at(broker, ApiKeys.LEAVE_GROUP, request, LeaveGroupResponseData.class)
@@ -226,12 +302,12 @@ public final class ClusterGroups {
             });
   }
 
-  private CompletionStage<Done> leave(BrokerId broker, String groupId, MemberDescription member) {
+  private CompletionStage<Done> leave(BrokerId broker, String groupId, MemberOutline member) {
     ConsumerGroupHeartbeatRequestData request =
         new ConsumerGroupHeartbeatRequestData()
             .setGroupId(groupId)
-            .setMemberId(member.consumerId())
-            .setInstanceId(member.groupInstanceId().orElse(null))
+            .setMemberId(member.id())
+            .setInstanceId(member.instance())
             .setMemberEpoch(ConsumerGroupHeartbeatRequest.LEAVE_GROUP_MEMBER_EPOCH);
     return cluster
         .at(

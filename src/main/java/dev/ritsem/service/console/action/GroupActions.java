@@ -5,17 +5,16 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.client.internal.admin.MemberOutline;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -120,28 +119,21 @@ final class GroupActions {
    */
   private record Member(
       String id, @Nullable String instance, String client, String host, int partitions) {
-    static Member of(MemberDescription member) {
+    static Member of(MemberOutline member) {
       return new Member(
-          member.consumerId(),
-          member.groupInstanceId().orElse(null),
-          member.clientId(),
+          member.id(),
+          member.instance(),
+          member.client(),
           member.host().replaceFirst("^/", ""),
-          member.assignment().topicPartitions().size());
+          member.partitions());
     }
   }
 
-  /** The members of a group; none if no consumers can be its members. */
+  /** The members of a consumer group. */
   static CompletionStage<?> members(HttpCall call, UserCluster cluster) {
-    String group = call.part("group");
     return cluster
-        .admin()
-        .describeConsumerGroups(List.of(group))
-        .thenApply(
-            found -> {
-              if (!found.containsKey(group)) {
-                throw new GroupIdNotFoundException(group + " is not a consumer group.");
-              }
-              return found.get(group).members().stream().map(Member::of).toList();
-            });
+        .groups()
+        .members(call.part("group"))
+        .thenApply(members -> members.stream().map(Member::of).toList());
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.service.console.action;
 
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.Admin;
+import dev.ritsem.client.internal.admin.ClusterGroups;
 import dev.ritsem.client.internal.browse.RecordResender;
 import dev.ritsem.client.internal.browse.RecordWriter;
 import dev.ritsem.client.internal.diagnostics.ClusterOperations;
@@ -33,6 +34,10 @@ record UserCluster(RequestAccess user, Parts parts) {
 
   Admin admin() {
     return parts.node().adminOf(user, CLIENT_ID).admin();
+  }
+
+  ClusterGroups groups() {
+    return new ClusterGroups(parts.node().adminOf(user, CLIENT_ID));
   }
 
   ClusterOperations operations() {

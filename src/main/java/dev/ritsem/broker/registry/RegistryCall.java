@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.wire.registryclient.RegistryException;
+import dev.ritsem.wire.registryclient.SubjectLength;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,9 +30,6 @@ public record RegistryCall(
    * More than HTTP lets through. Copying names with equal hashes takes the square of their number.
    */
   private static final int NAMES_MAX = 2_000;
-
-  /** Characters of a subject. Even if all are escaped, its key is short enough to be loaded. */
-  private static final int SUBJECT_LENGTH_MAX = 10_240;
 
   /** The most tokens in a body. Each takes up to 100 bytes in a tree. */
   static final int TOKENS_MAX = 50_000;
@@ -97,12 +94,7 @@ public record RegistryCall(
    * @throws RegistryException if no subject can have this name
    */
   String subject() {
-    String text = value("subject");
-    if (text.length() > SUBJECT_LENGTH_MAX) {
-      throw RegistryException.tooLarge(
-          String.format(
-              Locale.ROOT, "A subject name must not exceed %,d characters.", SUBJECT_LENGTH_MAX));
-    }
+    String text = SubjectLength.checked(value("subject"));
     SubjectName name = SubjectName.of(text);
     // A prefix behind that of the default context would name another subject after the next load.
     boolean isStable = SubjectName.of(name.text()).equals(name);

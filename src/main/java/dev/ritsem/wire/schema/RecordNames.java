@@ -29,7 +29,8 @@ public final class RecordNames {
   /**
    * The names of a schema.
    *
-   * @param text in its canonical form
+   * @param text in its canonical form; one of a client must have passed {@link
+   *     SchemaType#checkSize}
    * @return in the order of the text; empty if the schema has none, as an Avro schema without a
    *     record
    */

@@ -83,6 +83,22 @@ public enum SchemaType {
    */
   public ParsedSchema parse(String text, List<ReferencedSchema> references)
       throws InvalidSchemaException {
+    checkSize(text, references);
+    // The libraries of a type are loaded with its first schema.
+    return switch (this) {
+      case AVRO -> AvroSchema.parse(text, references);
+      case PROTOBUF -> ProtobufSchema.parse(text, references);
+      case JSON -> JsonSchema.parse(text, references);
+    };
+  }
+
+  /**
+   * Checks the limits that need no parsing.
+   *
+   * @throws InvalidSchemaException if the texts are too long, too many or too heavy
+   */
+  public void checkSize(String text, List<ReferencedSchema> references)
+      throws InvalidSchemaException {
     long length = length(text, references);
     if (text.length() > LENGTH_MAX
         || length > TOTAL_LENGTH_MAX
@@ -107,12 +123,6 @@ public enum SchemaType {
               REFERENCE_NAME_LENGTH_MAX));
     }
     checkWeight(text, references);
-    // The libraries of a type are loaded with its first schema.
-    return switch (this) {
-      case AVRO -> AvroSchema.parse(text, references);
-      case PROTOBUF -> ProtobufSchema.parse(text, references);
-      case JSON -> JsonSchema.parse(text, references);
-    };
   }
 
   /**

@@ -6,9 +6,13 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.SchemaChoice;
+import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.registryclient.SubjectLength;
+import dev.ritsem.wire.schema.InvalidSchemaException;
 import dev.ritsem.wire.schema.RecordNames;
 import dev.ritsem.wire.schema.SchemaType;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +46,10 @@ record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
    * @return the version, as the registry describes one
    */
   CompletionStage<JsonNode> find(SchemaChoice choice, String part) {
-    return subject(choice, part)
-        .thenCompose(subject -> find(subject, choice))
+    return CompletableFuture.completedFuture(choice)
+        .thenAccept(SchemaFinder::checkText)
+        .thenCompose(checked -> subject(choice, part))
+        .thenCompose(subject -> find(SubjectLength.checked(subject), choice))
         .thenApply(
             found -> {
               if (choice.type() != null && choice.type() != typeOf(found)) {
@@ -53,6 +59,19 @@ record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
               }
               return found;
             });
+  }
+
+  /** Refuses as the registry would, but before the text is parsed for its name, or escaped. */
+  private static void checkText(SchemaChoice choice) {
+    String text = choice.text();
+    if (text == null) {
+      return;
+    }
+    try {
+      Objects.requireNonNullElse(choice.type(), SchemaType.AVRO).checkSize(text, List.of());
+    } catch (InvalidSchemaException e) {
+      throw RegistryException.badSchema(String.valueOf(e.getMessage()));
+    }
   }
 
   private CompletionStage<JsonNode> find(String subject, SchemaChoice choice) {

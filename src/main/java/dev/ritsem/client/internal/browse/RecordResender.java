@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -41,9 +42,14 @@ public final class RecordResender {
 
   private final ClusterClient cluster;
   private final RecordWriter writer;
+  private final Executor threads;
 
-  public RecordResender(ClusterClient cluster, Clock clock) {
+  /**
+   * @param threads search batches, which can take long to decompress
+   */
+  public RecordResender(ClusterClient cluster, Executor threads, Clock clock) {
     this.cluster = cluster;
+    this.threads = threads;
     this.writer = new RecordWriter(cluster, clock);
   }
 
@@ -160,7 +166,7 @@ public final class RecordResender {
     return cluster
         .metadata(List.of(place.topic()))
         .thenCompose(metadata -> fetch(metadata, place))
-        .thenApply(fetched -> find(fetched, place))
+        .thenApplyAsync(fetched -> find(fetched, place), threads)
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(

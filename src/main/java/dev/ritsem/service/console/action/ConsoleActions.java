@@ -52,7 +52,7 @@ public final class ConsoleActions {
   /**
    * What the actions need of their node.
    *
-   * @param threads wait for schemas, and encode values with them
+   * @param threads wait for schemas, encode values with them, and decompress records to resend
    * @param connectThreads wait for Kafka Connect workers, so that a hung worker delays no other
    *     action
    * @param connectors reads what runs in Kafka Connect

@@ -59,6 +59,6 @@ record UserCluster(RequestAccess user, Parts parts) {
   }
 
   RecordResender resender() {
-    return new RecordResender(client(), parts.node().clock());
+    return new RecordResender(client(), parts.threads().of(user.account()), parts.node().clock());
   }
 }

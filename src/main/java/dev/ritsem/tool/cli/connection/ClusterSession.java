@@ -160,7 +160,7 @@ public final class ClusterSession implements AutoCloseable {
 
   /** Sends records again. */
   public RecordResender resender() {
-    return new RecordResender(connection.get().cluster(), SystemClock.INSTANCE);
+    return new RecordResender(connection.get().cluster(), Runnable::run, SystemClock.INSTANCE);
   }
 
   /** The cluster's schemas. */

@@ -6,12 +6,12 @@ import dev.ritsem.wire.transport.RequestMemory.Share;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of one connection. What it takes itself, the objects of its pending requests,
- * responses that the client does not read, and those that wait for earlier ones are a claim of a
- * {@link SharedBudget}: without room the connection is closed. Requests are in the owner's share of
- * the {@link RequestMemory}: without room the connection has to wait. Those of a client that has
- * yet to authenticate belong to the claim too, so that it neither waits for other clients nor
- * delays them.
+ * The memory of one connection. What it takes itself, its backlog, the objects of its pending
+ * requests, responses that the client does not read, and those that wait for earlier ones are a
+ * claim of a {@link SharedBudget}: without room the connection is closed. Requests are in the
+ * owner's share of the {@link RequestMemory}: without room the connection has to wait. Those of a
+ * client that has yet to authenticate belong to the claim too, so that it neither waits for other
+ * clients nor delays them.
  *
  * <p>Used on the connection's event loop only.
  */
@@ -54,6 +54,7 @@ public final class ConnectionMemory {
   private long objectBytes;
   private long claimedObjectBytes;
   private long encodingBytes;
+  private long backlogBytes;
   private boolean ended;
 
   /**
@@ -232,6 +233,13 @@ public final class ConnectionMemory {
     long more = bytes - encodingBytes;
     encodingBytes = bytes;
     return more == 0 || objects(more);
+  }
+
+  /** The buffer of bytes that were read, and wait until frames are welcome, takes so much. */
+  void backlog(long bytes) {
+    long more = bytes - backlogBytes;
+    backlogBytes = bytes;
+    boolean unused = objects(more);
   }
 
   /** Whether a frame should get no more memory than it needs at once. */

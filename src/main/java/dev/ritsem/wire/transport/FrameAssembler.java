@@ -161,6 +161,7 @@ public final class FrameAssembler {
       cut(waiting);
     } finally {
       waiting.release();
+      chargeBacklog();
     }
   }
 
@@ -181,6 +182,7 @@ public final class FrameAssembler {
     while (bytes.isReadable()) {
       if (!receiver.wantsFrames()) {
         backlog = bytes.retain();
+        chargeBacklog();
         return;
       }
       if (partial != null) {
@@ -290,6 +292,11 @@ public final class FrameAssembler {
     both.writeBytes(waiting).writeBytes(bytes);
     waiting.release();
     backlog = both;
+    chargeBacklog();
+  }
+
+  private void chargeBacklog() {
+    memory.backlog(backlog == null ? 0 : backlog.capacity());
   }
 
   private void adaptReadSize(ByteBuf bytes) {

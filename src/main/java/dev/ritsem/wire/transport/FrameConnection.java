@@ -254,7 +254,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
     } catch (FrameAssembler.FrameLengthException e) {
       close(String.valueOf(e.getMessage()));
     }
-    if (frames.midFrame() && !memoryAllows()) {
+    if (frames.hasBacklog() || (frames.midFrame() && !memoryAllows())) {
       // The other reads of this turn could be as large as all before.
       readIf(false, channel());
     }

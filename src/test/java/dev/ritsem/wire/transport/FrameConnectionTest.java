@@ -64,6 +64,37 @@ class FrameConnectionTest {
     assertThat(channel.hasPendingTasks()).isFalse();
   }
 
+  @Test
+  void aBacklogEndsTheReadsOfTheTurn() {
+    EmbeddedChannel channel =
+        accepted(new RequestMemory(2 << 20), new SharedBudget<>(Long.MAX_VALUE));
+    reading = false;
+
+    channel.pipeline().fireChannelRead(Unpooled.buffer().writeInt(100));
+
+    assertThat(channel.config().isAutoRead()).isFalse();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void aBacklogIsChargedWithItsBufferUntilItIsTaken() {
+    SharedBudget<String> budget = new SharedBudget<>(Long.MAX_VALUE);
+    EmbeddedChannel channel = accepted(new RequestMemory(2 << 20), budget);
+    long idle = budget.used();
+    reading = false;
+
+    channel.writeInbound(Unpooled.buffer(32_768).writeInt(1 << 20));
+    assertThat(budget.used()).isEqualTo(idle + 32_768);
+    channel.writeInbound(Unpooled.buffer().writeZero(65_532));
+    assertThat(budget.used()).isEqualTo(idle + 65_536);
+
+    reading = true;
+    channel.pipeline().get(FrameConnection.class).resumeReading();
+    assertThat(budget.used()).isEqualTo(idle);
+    assertThat(channel.config().isAutoRead()).isTrue();
+    channel.finishAndReleaseAll();
+  }
+
   private EmbeddedChannel accepted(RequestMemory requests, SharedBudget<String> budget) {
     EmbeddedChannel channel = new EmbeddedChannel();
     ConnectionMemory memory = new ConnectionMemory(requests, "user");

@@ -172,6 +172,12 @@ public final class SaslExchange {
               ErrorCode.ILLEGAL_SASL_STATE,
               "SaslAuthenticate request received after successful authentication");
     }
+    if (message.length > chosen.messageBytesMax()) {
+      String reason =
+          "Authentication failed: the %s message has %s bytes; the maximum is %s"
+              .formatted(chosen.name(), message.length, chosen.messageBytesMax());
+      return () -> failed(ErrorCode.SASL_AUTHENTICATION_FAILED, reason);
+    }
     lastMessageBytes = message.length;
     boolean withoutHeaders = raw;
     return () -> check(message, withoutHeaders, chosen, checking);

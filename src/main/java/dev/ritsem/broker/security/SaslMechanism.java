@@ -43,7 +43,11 @@ final class SaslMechanism implements AutoCloseable {
   private static final String PROTOCOL = "kafka";
   private static final String USER_PREFIX = "user_";
 
+  /** The parsers of JSON and DER need much memory or time for a token that is deeply nested. */
+  private static final int TOKEN_BYTES_MAX = 65_536;
+
   private final String name;
+  private final int messageBytesMax;
   private final Map<String, Object> configs;
   private final AuthenticateCallbackHandler callbacks;
 
@@ -70,6 +74,11 @@ final class SaslMechanism implements AutoCloseable {
     OAuthBearerSaslServerProvider.initialize();
     ListenerName listenerName = ListenerName.normalised(listener);
     this.name = name;
+    boolean hasTokens = name.equals(OAUTHBEARER) || name.equals(GSSAPI);
+    boolean isRaised =
+        settings.get(SaslSettings.MAX_RECEIVE_SIZE)
+            > BrokerSecurityConfigs.DEFAULT_SASL_SERVER_MAX_RECEIVE_SIZE;
+    this.messageBytesMax = hasTokens && !isRaised ? TOKEN_BYTES_MAX : Integer.MAX_VALUE;
     this.alternatives = name.equals(PLAIN) ? List.copyOf(alternatives) : List.of();
     this.configs = ListenerConfigs.of(settings, listenerName, name);
     try {
@@ -165,6 +174,11 @@ final class SaslMechanism implements AutoCloseable {
 
   String name() {
     return name;
+  }
+
+  /** The limit for a client's message, besides that for its request. */
+  int messageBytesMax() {
+    return messageBytesMax;
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorSystem;
+import dev.ritsem.broker.server.RawClient;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.SendProducer;
 import java.nio.file.Path;
@@ -15,6 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,6 +96,20 @@ class KerberosTest {
     try (Admin admin = Admin.create(client("intruder/elsewhere"))) {
       assertThatThrownBy(() -> admin.describeCluster().nodes().get())
           .hasCauseInstanceOf(SaslAuthenticationException.class);
+    }
+  }
+
+  @Test
+  void aTokenOver64KbIsNotParsed() throws Exception {
+    try (RawClient client = new RawClient(broker.port("KERBEROS"))) {
+      client.ask(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("GSSAPI"));
+      SaslAuthenticateRequestData token =
+          new SaslAuthenticateRequestData().setAuthBytes(new byte[65_537]);
+
+      assertThat(client.ask(ApiKeys.SASL_AUTHENTICATE, 1, token))
+          .isInstanceOfSatisfying(
+              SaslAuthenticateResponseData.class,
+              response -> assertThat(response.errorMessage()).contains("the maximum is 65536"));
     }
   }
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which tokens open a session, and for how long. */
@@ -66,6 +67,30 @@ class OAuthBearerTest {
           .isBetween(TimeUnit.MINUTES.toMillis(8), TimeUnit.MINUTES.toMillis(10));
       assertThat(exchange.principal()).hasToString("User:alice");
       assertThat(exchange.admits(ApiKeys.METADATA.id)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "45000, 524288, true",
+    "50000, 524288, false",
+    "50000, 100000, false",
+    "50000, 524289, true"
+  })
+  void aTokenOver64KbNeedsARaisedLimit(int claimChars, String limit, boolean accepted)
+      throws Exception {
+    Map<String, String> settings = new HashMap<>(issuer.nodeSettings());
+    settings.put("sasl.server.max.receive.size", limit);
+    JwtClaims claims = claims("valid");
+    claims.setClaim("groups", "g".repeat(claimChars));
+    try (ListenerSecurity security = security(settings)) {
+      SaslExchange exchange = exchange(security);
+
+      SaslAuthenticateResponseData response = send(exchange, issuer.sign(claims));
+
+      assertThat(exchange.isAuthenticated()).isEqualTo(accepted);
+      assertThat(response.errorCode())
+          .isEqualTo((accepted ? ErrorCode.NONE : ErrorCode.SASL_AUTHENTICATION_FAILED).code());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.wire.transport.KeyUpdateLimit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -30,6 +31,7 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
       SslHandler tls = new SslHandler(login.newEngine(client));
       tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
       context.pipeline().addAfter(context.name(), "tls", tls);
+      KeyUpdateLimit.addAround(tls, context.pipeline(), reason -> {});
     }
     context.pipeline().remove(this);
   }

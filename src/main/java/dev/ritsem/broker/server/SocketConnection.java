@@ -309,6 +309,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     return account;
   }
 
+  /** The TLS session keeps the client's certificates as long as the connection lasts. */
+  void holdCertificates(long bytes) {
+    boolean unused = memory.objects(bytes);
+  }
+
   /** A pending request holds more objects. */
   void hold(PendingRequest request, long bytes) {
     pending.hold(request, bytes);

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.broker.security.ListenerSecurity;
+import dev.ritsem.wire.transport.KeyUpdateLimit;
 import dev.ritsem.wire.transport.OpenSslEngineFactory;
 import dev.ritsem.wire.transport.SliceChunks;
 import io.netty.buffer.ByteBuf;
@@ -10,8 +11,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /**
  * Starts TLS when the first bytes of a connection are those of a TLS handshake. Other clients cost
@@ -67,6 +72,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
             security.newEngine(client.getAddress(), client.getPort()),
             task -> runHandshakeTask(task, tasks));
     context.pipeline().addFirst(tasks, tls).addAfter(context.name(), null, new SliceChunks());
+    KeyUpdateLimit.addAround(tls, context.pipeline(), connection::closeFaulty);
     context.pipeline().fireChannelRead(message);
   }
 
@@ -87,8 +93,10 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
       if (handshake.isSuccess()) {
         established = true;
         context.pipeline().remove(HandshakeTasks.class);
+        SSLSession session = context.pipeline().get(SslHandler.class).engine().getSession();
+        connection.holdCertificates(certificateBytes(session));
         if (!security.authenticates()) {
-          authenticate(context);
+          authenticate(context, session);
         } else {
           context.pipeline().remove(this);
         }
@@ -100,13 +108,24 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     context.fireUserEventTriggered(event);
   }
 
+  /** A client may send any others behind the certificate that is checked. */
+  private static long certificateBytes(SSLSession session) {
+    long bytes = 0;
+    try {
+      for (Certificate certificate : session.getPeerCertificates()) {
+        bytes += certificate.getEncoded().length;
+      }
+    } catch (SSLPeerUnverifiedException | CertificateEncodingException e) {
+      // It has sent none: those that were received have an encoding.
+    }
+    return bytes;
+  }
+
   // A principal builder of the operator's may throw anything, and must not let a client in by it.
-  private void authenticate(ChannelHandlerContext context) {
+  private void authenticate(ChannelHandlerContext context, SSLSession session) {
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
     try {
-      connection.authenticated(
-          security.principal(
-              context.pipeline().get(SslHandler.class).engine().getSession(), client.getAddress()));
+      connection.authenticated(security.principal(session, client.getAddress()));
       context.pipeline().remove(this);
     } catch (RuntimeException e) {
       connection.closeFaulty("cannot derive a principal from its certificate: " + e.getMessage());

@@ -4,6 +4,7 @@ import dev.ritsem.base.LetterCase;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -57,6 +58,9 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
   /** P-384. BoringSSL rejects signatures with P-521 and Ed25519. */
   private static final int CURVE_BITS_MAX = 384;
 
+  /** The JVM's limit for the certificates of a client; that of BoringSSL is 100 KB. */
+  private static final int CHAIN_BYTES_MAX = 32_768;
+
   /** Null if the JVM accepts, or if there is no private key to do it with. */
   private @Nullable SslContext accepting;
 
@@ -87,9 +91,11 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
       if (keystore() != null) {
         KeyManagerFactory keys = keys(keystore(), configs);
         client.keyManager(keys);
-        accepting =
-            build(
-                SslContextBuilder.forServer(keys).clientAuth(clientAuth(configs)), trust, configs);
+        SslContextBuilder server =
+            SslContextBuilder.forServer(keys)
+                .clientAuth(clientAuth(configs))
+                .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, CHAIN_BYTES_MAX);
+        accepting = build(server, trust, configs);
       }
       dialling = build(client, trust, configs);
     } catch (GeneralSecurityException | SSLException | IllegalArgumentException e) {

@@ -1,0 +1,85 @@
+package dev.ritsem.broker.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.security.TestCertificate;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.testing.ManualClock;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.util.Map;
+import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("pre-merge")
+class TlsOrRedirectTest {
+  @Test
+  void aClientThatUpdatesKeysAndDoesNotReadIsDisconnected(@TempDir Path directory)
+      throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+    SSLEngine engine = certificate.trusted().createSSLEngine();
+    engine.setUseClientMode(true);
+    EmbeddedChannel client = new EmbeddedChannel(new SslHandler(engine));
+    for (int i = 0; i < 3; i++) {
+      deliver(client, server);
+      deliver(server, client);
+    }
+    server
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void flush(ChannelHandlerContext context) {}
+            });
+
+    for (int i = 0; i < 1_000; i++) {
+      ChannelFuture unused = server.writeAndFlush(Unpooled.buffer().writeByte(1));
+    }
+    assertThat(server.isOpen()).as("unread data is not counted").isTrue();
+    int updates = 0;
+    for (; updates < 1_000 && server.isOpen(); updates++) {
+      engine.beginHandshake();
+      client.flush();
+      deliver(client, server);
+    }
+
+    assertThat(updates).isEqualTo(101);
+    client.finishAndReleaseAll();
+  }
+
+  private static EmbeddedChannel accepted(TestCertificate certificate) throws Exception {
+    Settings settings =
+        NodeSettings.of(
+            Map.of(
+                "listeners", "SASL_SSL://localhost:0",
+                "sasl.enabled.mechanisms", "SCRAM-SHA-256",
+                "ssl.provider", "SunJSSE",
+                "ssl.keystore.type", "PEM",
+                "ssl.keystore.location", certificate.pemFile().toString()));
+    HttpLogin login = HttpLogin.of(settings, (user, mechanism) -> null, new ManualClock(0));
+    return new EmbeddedChannel(new TlsOrRedirect(login)) {
+      @Override
+      protected SocketAddress remoteAddress0() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+      }
+    };
+  }
+
+  private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
+    while (!from.outboundMessages().isEmpty()) {
+      to.pipeline().fireChannelRead(from.readOutbound()).fireChannelReadComplete();
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package dev.ritsem.broker.server;
+
+import static dev.ritsem.testing.Patience.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.security.TestCertificate;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.testing.CapturedLog;
+import dev.ritsem.wire.protocol.RequestEncoder;
+import dev.ritsem.wire.transport.EventLoops;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients that make TLS hold memory. */
+@Tag("pre-merge")
+@Timeout(120)
+class TlsMemoryTest {
+  private static final Duration STOP = Duration.ofSeconds(5);
+  private static final Map<String, String> JDK_ENGINE = Map.of("ssl.provider", "SunJSSE");
+
+  /** Ten connections fit, unless they have large certificates. */
+  private static final int MEMORY_BYTES = 300_000;
+
+  @TempDir private static Path directory;
+  private static TestCertificate usual;
+  private static TestCertificate large;
+  private static TestCertificate tooLarge;
+
+  private final EventLoops loops = EventLoops.of(1);
+  private final List<SSLSocket> clients = new ArrayList<>();
+  private @Nullable SocketServer started;
+
+  @BeforeAll
+  static void makeCertificates() throws Exception {
+    usual = certificate(1);
+    large = certificate(500);
+    tooLarge = certificate(600);
+  }
+
+  /** Each name takes 60 bytes. */
+  private static TestCertificate certificate(int names) throws Exception {
+    return TestCertificate.make(
+        directory,
+        "CN=names" + names,
+        String.join(",", Collections.nCopies(names, "dns:" + "n".repeat(58))));
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    server().stop(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    loops.close(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    for (SSLSocket client : clients) {
+      client.close();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SSL", "SASL_SSL"})
+  void certificatesAreCharged(String protocol) throws Exception {
+    start(protocol, Map.of());
+    for (int i = 0; i < 10; i++) {
+      ask(connect(usual));
+    }
+    assertThat(server().counters().connectionsClosedFaulty()).isZero();
+    for (SSLSocket client : clients) {
+      client.close();
+    }
+    await("all have gone", () -> server().connectionCount() == 0);
+
+    for (int i = 0; i < 10; i++) {
+      connect(large).startHandshake();
+    }
+
+    await("some are closed", () -> server().counters().connectionsClosedFaulty() > 0);
+  }
+
+  @Test
+  void certificatesOver32KbAreRefused() throws Exception {
+    start("SSL", Map.of());
+
+    ask(connect(large));
+    try (CapturedLog log = new CapturedLog(SocketServer.class.getName())) {
+      // The client fails even if the node does not: its session ticket is as large.
+      assertThatThrownBy(() -> ask(connect(tooLarge))).isInstanceOf(IOException.class);
+      await("it is closed", () -> server().connectionCount() == 1);
+
+      assertThat(log.lines()).anyMatch(line -> line.contains("the TLS handshake failed"));
+    }
+  }
+
+  @Test
+  void aClientThatUpdatesKeysAndDoesNotReadIsDisconnected() throws Exception {
+    start("SSL", JDK_ENGINE);
+    SSLSocket client = connect(usual);
+
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 200_000; i++) {
+                client.startHandshake();
+              }
+            })
+        .isInstanceOf(IOException.class);
+    await("it is counted", () -> server().counters().connectionsClosedFaulty() == 1);
+  }
+
+  @Test
+  void aClientThatReadsMayUpdateKeysWithoutEnd() throws Exception {
+    start("SSL", JDK_ENGINE);
+    SSLSocket client = connect(usual);
+
+    for (int i = 0; i < 300; i++) {
+      client.startHandshake();
+      ask(client);
+    }
+
+    assertThat(server().counters().connectionsClosedFaulty()).isZero();
+  }
+
+  private SocketServer server() {
+    return Objects.requireNonNull(started);
+  }
+
+  private void start(String protocol, Map<String, String> more) throws Exception {
+    Map<String, String> given = new HashMap<>(more);
+    given.put("listeners", "TLS://127.0.0.1:0");
+    given.put("listener.security.protocol.map", "TLS:" + protocol);
+    given.put("listener.name.tls.ssl.client.auth", "required");
+    given.put("sasl.enabled.mechanisms", "SCRAM-SHA-256");
+    given.put("ssl.keystore.type", "PEM");
+    given.put("ssl.keystore.location", usual.pemFile().toString());
+    given.put("ssl.truststore.type", "PEM");
+    given.put(
+        "ssl.truststore.certificates",
+        usual.certificateText() + large.certificateText() + tooLarge.certificateText());
+    given.put("queued.max.request.bytes", String.valueOf(8 * MEMORY_BYTES));
+    Settings settings = NodeSettings.of(given);
+    started =
+        new SocketServer(
+            SocketServerSettings.of(settings),
+            loops,
+            new MemoryBudget(MEMORY_BYTES),
+            SystemClock.INSTANCE);
+    server().secure(settings, (user, mechanism) -> null);
+    server().bind();
+    server()
+        .serve(
+            new RequestDispatcher(
+                Map.of(
+                    ApiKeys.API_VERSIONS,
+                    HeldHandler.<ApiVersionsRequestData>answering(
+                        ApiKeys.API_VERSIONS,
+                        (request, reply) -> reply.send(new ApiVersionsResponseData()))),
+                RequestServices.NONE));
+  }
+
+  private SSLSocket connect(TestCertificate shown) throws Exception {
+    SSLSocket client = (SSLSocket) shown.keysAndTrust(usual).getSocketFactory().createSocket();
+    clients.add(client);
+    client.setReceiveBufferSize(4_096);
+    client.setTcpNoDelay(true);
+    client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server().port("TLS")));
+    return client;
+  }
+
+  private static void ask(SSLSocket client) throws IOException {
+    ByteBuffer request =
+        RequestEncoder.encode(
+            ApiKeys.API_VERSIONS, (short) 0, 1, null, new ApiVersionsRequestData());
+    byte[] frame = new byte[request.remaining()];
+    request.get(frame);
+    client.getOutputStream().write(frame);
+    DataInputStream responses = new DataInputStream(client.getInputStream());
+    responses.readFully(new byte[responses.readInt()]);
+  }
+}

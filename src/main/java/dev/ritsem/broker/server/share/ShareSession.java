@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * The share session of a member on this broker: the partitions that each of its fetches reads. Used
- * on the event loop of its connection.
+ * The share session of a member on this broker: the partitions that each of its fetches reads.
+ * Thread-safe, because a member may use it over other connections than the one that opened it.
  */
 public final class ShareSession {
   /** Maximum number of partitions of one session. */
@@ -26,8 +26,12 @@ public final class ShareSession {
   private final Connection connection;
   private final String account;
   private final SharedBudget<String>.Claim memory;
-  private volatile Set<SharePartitionKey> partitions = new LinkedHashSet<>();
+
+  /** Guarded by this, like the next two. */
+  private Set<SharePartitionKey> partitions = new LinkedHashSet<>();
+
   private int nextEpoch = 1;
+  private int largestSize;
   private volatile int size;
   private volatile boolean hasEnded;
   private final AtomicBoolean isDisplaced = new AtomicBoolean();
@@ -63,31 +67,28 @@ public final class ShareSession {
     return connection;
   }
 
-  /** Any thread. */
   String account() {
     return account;
   }
 
-  /** Promises its place to another session; true for the first caller only. Any thread. */
+  /** Promises its place to another session; true for the first caller only. */
   boolean displace() {
     return isDisplaced.compareAndSet(false, true);
   }
 
-  /** Any thread. */
   boolean isDisplaced() {
     return isDisplaced.get();
   }
 
   /** The partitions, those that delivered longest ago first. */
-  public List<SharePartitionKey> partitions() {
+  public synchronized List<SharePartitionKey> partitions() {
     return List.copyOf(partitions);
   }
 
-  public boolean has(SharePartitionKey key) {
+  public synchronized boolean has(SharePartitionKey key) {
     return partitions.contains(key);
   }
 
-  /** Any thread. */
   public int size() {
     return size;
   }
@@ -100,9 +101,10 @@ public final class ShareSession {
   /**
    * Adds partitions to the session.
    *
+   * @return by how much it exceeds its largest size so far; its table never shrinks
    * @throws WireException INVALID_REQUEST if it would have too many; then it gets none
    */
-  void addAll(List<SharePartitionKey> keys) {
+  synchronized int addAll(List<SharePartitionKey> keys) {
     // The count comes first: a client can choose keys with equal hashes.
     if (keys.size() > PARTITIONS_MAX
         || size + keys.stream().filter(key -> !partitions.contains(key)).count() > PARTITIONS_MAX) {
@@ -112,15 +114,18 @@ public final class ShareSession {
     }
     partitions.addAll(keys);
     size = partitions.size();
+    int growth = Math.max(0, size - largestSize);
+    largestSize += growth;
+    return growth;
   }
 
-  public void removeAll(Collection<SharePartitionKey> forgotten) {
+  public synchronized void removeAll(Collection<SharePartitionKey> forgotten) {
     forgotten.forEach(partitions::remove);
     size = partitions.size();
   }
 
   /** A partition delivered records: others come first next time. */
-  public void delivered(SharePartitionKey partition) {
+  public synchronized void delivered(SharePartitionKey partition) {
     if (partitions.remove(partition)) {
       partitions.add(partition);
     }
@@ -135,14 +140,14 @@ public final class ShareSession {
     hasEnded = true;
   }
 
-  /** Drops the partitions too, because fetches that wait still refer to this object. Any thread. */
-  void releaseMemory() {
+  /** Drops the partitions too, because fetches that wait still refer to this object. */
+  synchronized void releaseMemory() {
     memory.release();
     partitions = new LinkedHashSet<>();
   }
 
   /** Checks the epoch of a request and expects the next one. */
-  void advance(int epoch) {
+  synchronized void advance(int epoch) {
     if (epoch != nextEpoch) {
       throw new WireException(
           ErrorCode.INVALID_SHARE_SESSION_EPOCH,

@@ -99,7 +99,7 @@ public final class ShareSessions {
     if (replaced != null) {
       replaced.releaseMemory();
     }
-    charge(session);
+    charge(session, SESSION_BYTES + HeapSize.of(groupId) + HeapSize.of(memberId));
     if (watched.add(connection)) {
       connection.onClose(() -> closed(connection));
     }
@@ -127,15 +127,13 @@ public final class ShareSessions {
   }
 
   /**
-   * The session of a request, which then expects the next epoch. Only its own connection finds it,
-   * because it is used on one event loop. A client that has connected again opens a new one, as it
-   * does when the broker has noticed the end of the old connection.
+   * The session of a request, which then expects the next epoch. It may come over any connection.
    *
    * @throws WireException SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH
    */
-  public ShareSession require(String groupId, String memberId, int epoch, Connection connection) {
+  public ShareSession require(String groupId, String memberId, int epoch) {
     ShareSession session = sessions.get(new Member(groupId, memberId));
-    if (session == null || !session.connection().equals(connection)) {
+    if (session == null) {
       throw new WireException(
           ErrorCode.SHARE_SESSION_NOT_FOUND, "The member has no share session on this broker.");
     }
@@ -152,21 +150,14 @@ public final class ShareSessions {
    *     is no memory for them, and it is ended
    */
   public void add(ShareSession session, List<SharePartitionKey> keys) {
-    int before = session.size();
-    session.addAll(keys);
-    if (session.size() > before) {
-      charge(session);
+    int growth = session.addAll(keys);
+    if (growth > 0) {
+      charge(session, (long) growth * PARTITION_BYTES);
     }
   }
 
-  private void charge(ShareSession session) {
-    long bytes =
-        SESSION_BYTES
-            + HeapSize.of(session.groupId())
-            + HeapSize.of(session.memberId())
-            + (long) session.size() * PARTITION_BYTES;
-    // The table of its partitions never shrinks.
-    session.memory().resize(Math.max(bytes, session.memory().amount()));
+  private void charge(ShareSession session, long moreBytes) {
+    session.memory().add(moreBytes);
     if (session.memory().isLost()) {
       end(session);
       throw new WireException(
@@ -184,7 +175,7 @@ public final class ShareSessions {
     end(session);
   }
 
-  /** Ends a session and releases the records that its member holds. On its event loop. */
+  /** Ends a session and releases the records that its member holds. */
   public void end(ShareSession session) {
     if (!sessions.remove(new Member(session.groupId(), session.memberId()), session)) {
       return;

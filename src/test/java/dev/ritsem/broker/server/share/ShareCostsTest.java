@@ -57,6 +57,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
@@ -199,25 +200,30 @@ class ShareCostsTest {
   @Test
   void theLastAcknowledgementEndsItsSessionOnTheEventLoop() {
     ShareSession session = sessions.open("g", "member", connection);
-    PartitionLookup partitions = new PartitionLookup(log.replicas(), controller.publisher());
-    ShareAcknowledgeHandler acknowledging =
-        new ShareAcknowledgeHandler(
-            new ShareVersion(controller.publisher()),
-            sessions,
-            new ShareAcknowledgements(shares, partitions, values),
-            values);
-    ShareAcknowledgeRequestData last =
-        new ShareAcknowledgeRequestData()
-            .setGroupId("g")
-            .setMemberId("member")
-            .setShareSessionEpoch(ShareSessions.FINAL_EPOCH);
 
-    var reply = HandlerCalls.start(acknowledging, 2, last, connection);
+    var reply = acknowledge(ShareSessions.FINAL_EPOCH, connection);
 
     assertThat(session.hasEnded()).isFalse();
     loop.runTasks();
     assertThat(session.hasEnded()).isTrue();
-    assertThat(reply.sent()).isCompleted();
+    assertThat(reply).isCompleted();
+  }
+
+  @Test
+  void aSessionIsFoundFromAnyConnection() {
+    Connection other = loop.connection();
+    fetch(request(0).setMaxRecords(0));
+
+    var acknowledged = acknowledge(1, other);
+    assertThat(((ShareAcknowledgeResponseData) acknowledged.join()).errorCode()).isZero();
+    var fetched = HandlerCalls.start(handler, 2, request(2).setMaxRecords(0), other).sent();
+    assertThat(((ShareFetchResponseData) fetched.join()).errorCode()).isZero();
+    assertThat(fetch(request(3).setMaxRecords(0)).errorCode()).isZero();
+
+    var last = acknowledge(ShareSessions.FINAL_EPOCH, other);
+    loop.runTasks();
+    assertThat(last).isCompleted();
+    assertThat(sessions.count()).isZero();
   }
 
   /** A connection to a coordinator takes 1,000 calls. */
@@ -553,6 +559,22 @@ class ShareCostsTest {
         HandlerCalls.start(handler, 2, request, connection).sent();
     loop.runScheduled();
     return (ShareFetchResponseData) response.join();
+  }
+
+  private CompletableFuture<ApiMessage> acknowledge(int epoch, Connection from) {
+    PartitionLookup partitions = new PartitionLookup(log.replicas(), controller.publisher());
+    ShareAcknowledgeHandler acknowledging =
+        new ShareAcknowledgeHandler(
+            new ShareVersion(controller.publisher()),
+            sessions,
+            new ShareAcknowledgements(shares, partitions, values),
+            values);
+    ShareAcknowledgeRequestData request =
+        new ShareAcknowledgeRequestData()
+            .setGroupId("g")
+            .setMemberId("member")
+            .setShareSessionEpoch(epoch);
+    return HandlerCalls.start(acknowledging, 2, request, from).sent();
   }
 
   private static ShareFetchRequestData request(int epoch, int... partitions) {

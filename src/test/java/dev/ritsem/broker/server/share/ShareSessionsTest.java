@@ -16,6 +16,8 @@ import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Replaced;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -73,17 +75,39 @@ class ShareSessionsTest {
   }
 
   @Test
-  void anotherConnectionHasToOpenItsOwnSession() {
-    ShareSession first = sessions.open("g", "m", connection);
-    ClosableConnection other = new ClosableConnection();
+  void aSessionThatWasOpenedAgainOutlivesItsFirstConnection() {
+    sessions.open("g", "m", connection);
+    ShareSession second = sessions.open("g", "m", new ClosableConnection());
 
-    assertThatThrownBy(() -> sessions.require("g", "m", 1, other))
-        .hasMessageContaining("no share session");
-    assertThat(sessions.require("g", "m", 1, connection)).isSameAs(first);
-
-    ShareSession second = sessions.open("g", "m", other);
     connection.close();
-    assertThat(sessions.require("g", "m", 1, other)).isSameAs(second);
+
+    assertThat(sessions.require("g", "m", 1)).isSameAs(second);
+  }
+
+  @Test
+  @Timeout(60)
+  void twoEventLoopsMayUseASessionAtOnce() {
+    ShareSession session = sessions.open("g", "m", connection);
+    int half = MANY.size() / 2;
+    CompletableFuture<Void> other =
+        CompletableFuture.runAsync(() -> use(session, MANY.subList(0, half)));
+
+    use(session, MANY.subList(half, MANY.size()));
+    other.join();
+
+    assertThat(session.size()).isEqualTo(MANY.size());
+    assertThat(Set.copyOf(session.partitions())).isEqualTo(Set.copyOf(MANY));
+    long charged = memory.used();
+    openWithMany("m");
+    assertThat(charged).isEqualTo(memory.used());
+  }
+
+  private void use(ShareSession session, List<SharePartitionKey> keys) {
+    for (int round = 0; round < 20; round++) {
+      session.removeAll(keys);
+      keys.forEach(key -> sessions.add(session, List.of(key)));
+      session.partitions().forEach(session::delivered);
+    }
   }
 
   @Test

@@ -61,8 +61,7 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
       throw new WireException(
           ErrorCode.INVALID_SHARE_SESSION_EPOCH, "This request cannot open a share session.");
     }
-    ShareSession session =
-        sessions.require(request.groupId(), request.memberId(), epoch, context.connection());
+    ShareSession session = sessions.require(request.groupId(), request.memberId(), epoch);
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
     ShareAcknowledgeResponseData response =
         new ShareAcknowledgeResponseData()

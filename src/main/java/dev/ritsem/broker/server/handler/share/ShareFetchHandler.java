@@ -70,11 +70,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
               ? parts.sessions().open(request.groupId(), request.memberId(), context.connection())
               : parts
                   .sessions()
-                  .require(
-                      request.groupId(),
-                      request.memberId(),
-                      request.shareSessionEpoch(),
-                      context.connection());
+                  .require(request.groupId(), request.memberId(), request.shareSessionEpoch());
       operation =
           new ShareFetchOperation(
               request,

@@ -69,6 +69,10 @@ final class CoordinatorTurns {
     EntityWork() {
       this(new ArrayDeque<>(1), new ArrayDeque<>());
     }
+
+    boolean isEmpty() {
+      return responses.isEmpty() && others.isEmpty();
+    }
   }
 
   /**
@@ -115,6 +119,18 @@ final class CoordinatorTurns {
       waitingFor(account, entity).responses().add(response);
     } else {
       runNow(account, response);
+    }
+  }
+
+  /** Forgets offered work, if it still waits. */
+  void withdraw(String account, Object entity, Work work) {
+    Line line = lines.get(account);
+    EntityWork waiting = line == null ? null : line.entities().get(entity);
+    if (line != null && waiting != null && waiting.others().remove(work)) {
+      waitingCount--;
+      if (waiting.isEmpty()) {
+        line.entities().remove(entity);
+      }
     }
   }
 
@@ -195,7 +211,7 @@ final class CoordinatorTurns {
       oldest = waiting.others().remove();
       waitingCount--;
     }
-    if (!waiting.responses().isEmpty() || !waiting.others().isEmpty()) {
+    if (!waiting.isEmpty()) {
       entities.put(entity, waiting);
     }
     return oldest;

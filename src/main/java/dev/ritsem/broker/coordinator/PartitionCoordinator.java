@@ -188,6 +188,8 @@ final class PartitionCoordinator<
 
   private record NextTurn(String account) implements Command, DeadLetterSuppression {}
 
+  private record GivenUp(Request message, Work work) implements Command, DeadLetterSuppression {}
+
   private record AppendNext() implements Command {}
 
   private record AppendStored(Batch batch) implements Command {}
@@ -262,6 +264,7 @@ final class PartitionCoordinator<
     return newReceiveBuilder()
         .onMessage(Request.class, this::onRequest)
         .onMessage(NextTurn.class, this::onNextTurn)
+        .onMessage(GivenUp.class, this::onGivenUp)
         .onMessage(AppendNext.class, message -> onAppendNext())
         .onMessage(AppendStored.class, this::onAppendStored)
         .onMessage(AppendEnded.class, this::onAppendEnded)
@@ -336,8 +339,29 @@ final class PartitionCoordinator<
     if (turns.isFull(account, entityId)) {
       message.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     } else {
-      turns.offer(account, entityId, new Work(() -> handle(message), message::undelivered));
+      Work work = new Work(() -> handle(message), message::undelivered);
+      dropWhenGivenUp(message, work);
+      turns.offer(account, entityId, work);
     }
+  }
+
+  /** Nobody is charged for a request that has its response, so it must not stay in the queue. */
+  private void dropWhenGivenUp(Request message, Work work) {
+    ResponseCallback<?> reply = message.request().reply();
+    if (reply != null) {
+      ActorRef<Command> self = getContext().getSelf();
+      reply.whenGivenUp(
+          () -> {
+            if (message.claim()) {
+              self.tell(new GivenUp(message, work));
+            }
+          });
+    }
+  }
+
+  private Behavior<Command> onGivenUp(GivenUp late) {
+    turns.withdraw(late.message().account(), late.message().request().entityId(), late.work());
+    return this;
   }
 
   private Behavior<Command> onNextTurn(NextTurn turn) {

@@ -25,6 +25,9 @@ public interface ResponseCallback<R> {
   /** The request is decided, and its response waits for a commit. */
   default void awaitsCommit() {}
 
+  /** Runs the action, on any thread, once the client has been refused without the coordinator. */
+  default void whenGivenUp(Runnable action) {}
+
   /**
    * Whether the response is sent right after its commit, and not in a turn of its account. The
    * callbacks of state machines rely on that.

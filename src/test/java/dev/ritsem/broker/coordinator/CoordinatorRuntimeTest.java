@@ -694,6 +694,31 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void aRequestThatWasGivenUpIsDropped() {
+    serve(1);
+    ResponseCallback<Long> givenUp =
+        new ResponseCallback<>() {
+          @Override
+          public void whenGivenUp(Runnable action) {
+            action.run();
+          }
+
+          @Override
+          public void send(Long response) {}
+
+          @Override
+          public void refuse(ErrorCode error, @Nullable String message) {}
+        };
+    broker.runtime.tell(
+        new Counters.Request(
+            ENTITY, Action.READ, 0, Counters.onResponse(() -> workFor(CoordinatorTurns.TURN))));
+
+    broker.runtime.tell(new Counters.Request(ENTITY, Action.ADD, 5, givenUp));
+
+    assertThat(add(1)).isEqualTo("1");
+  }
+
+  @Test
   void aSlowRoundOverEntitiesLetsRequestsGoFirst() {
     serve(1);
     add(1);

@@ -49,6 +49,23 @@ class CoordinatorTurnsTest {
   }
 
   @Test
+  void withdrawnWorkFreesItsPlaceAndDoesNotRun() {
+    List.of(1, 2).forEach(number -> partition.offer("eve", "slow", number));
+    Work late = new Work(() -> done.add("late"), () -> {});
+    partition.turns.offer("eve", "slow", late);
+    for (int i = 0; i < CoordinatorTurns.WAITING_MAX; i++) {
+      partition.turns.offer("eve", i, late);
+      partition.turns.withdraw("eve", i, late);
+    }
+    partition.turns.withdraw("eve", "slow", late);
+
+    assertThat(partition.turns.isFull("eve", "slow")).isFalse();
+    runLoop();
+    partition.turns.withdraw("eve", "slow", late);
+    assertThat(done).containsExactly("slow1", "slow2");
+  }
+
+  @Test
   void aWaitingResponseIsAbandonedWhenTheCoordinatorStops() {
     partition.offer("eve", "slow", 1);
     partition.turns.respond("eve", "slow", new Work(() -> {}, () -> abandoned.add("response")));

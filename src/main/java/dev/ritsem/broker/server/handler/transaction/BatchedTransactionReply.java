@@ -20,23 +20,31 @@ final class BatchedTransactionReply implements ResponseCallback<AddPartitionsRes
 
   private final ResponseCallback<AddPartitionsResult> part;
   private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
+  private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
 
   BatchedTransactionReply(ResponseCallback<AddPartitionsResult> part) {
     this.part = part;
   }
 
   /**
-   * Has the producer retry unless the coordinator decides soon. The partitions may be added all the
-   * same, as after any lost response.
+   * Has the producer retry unless the coordinator decides soon. A request that still waits for its
+   * turn is dropped. One that has begun may add its partitions all the same, as after any lost
+   * response.
    */
   void refuseIfLate(RequestContext context) {
     Callbacks.onSuccess(
         RequestDeadline.within(UNDECIDED_MS_MAX, context, decided, false),
         isInTime -> {
           if (!isInTime) {
+            givenUp.complete(null);
             part.refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, null);
           }
         });
+  }
+
+  @Override
+  public void whenGivenUp(Runnable action) {
+    Callbacks.onSuccess(givenUp, action);
   }
 
   @Override

@@ -208,6 +208,10 @@ class TransactionHandlersTest {
     AddPartitions fenced = transactions.last(AddPartitions.class);
     added.reply().awaitsCommit();
     fenced.refusal().awaitsCommit();
+    List<String> givenUp = new ArrayList<>();
+    for (var request : transactions.requests()) {
+      ((AddPartitions) request).reply().whenGivenUp(() -> givenUp.add(request.entityId()));
+    }
 
     loop.runScheduled();
     added.reply().send(new AddPartitionsResult(Map.of(T0, ErrorCode.NONE, T1, ErrorCode.NONE)));
@@ -221,6 +225,7 @@ class TransactionHandlersTest {
             tuple(0, ErrorCode.NONE.code()),
             tuple(0, ErrorCode.PRODUCER_FENCED.code()));
     assertThat(added.reply().isUrgent()).isTrue();
+    assertThat(givenUp).containsExactly("queued");
   }
 
   @ParameterizedTest

@@ -16,6 +16,7 @@ import dev.ritsem.broker.coordinator.group.classic.SyncGroup;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroupResult;
 import dev.ritsem.broker.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
 import dev.ritsem.broker.coordinator.group.modern.ModernHeartbeat;
+import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicMemberMetadata;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMemberMetadata;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -175,13 +177,15 @@ final class ClassicMembers {
       return;
     }
     core.classicTimers().synced(member, output);
+    // Thousands of responses may wait for one write, and outlast the member's assignment.
+    HeldPartitions assigned = member.current().assigned();
+    sync.reply().hold(assigned.heapBytes());
+    Supplier<Bytes> assignment = change.writeLater(metadata, assigned);
     output.answer(
-        sync.reply(),
-        new SyncGroupResult(
-            ErrorCode.NONE,
-            sync.protocolType(),
-            sync.protocolName(),
-            change.write(metadata, member.current().assigned().toSets())));
+        sync.reply().lazily(),
+        () ->
+            new SyncGroupResult(
+                ErrorCode.NONE, sync.protocolType(), sync.protocolName(), assignment.get()));
   }
 
   void heartbeat(Heartbeat heartbeat, StateMachineOutput<GroupEvent> output) {

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class HeldPartitions {
   static final HeldPartitions NONE = new HeldPartitions(new TreeMap<>());
 
+  /** In the heap, without the partitions. */
+  private static final long TOPIC_BYTES = 150;
+
+  private static final long PARTITION_BYTES = 56;
+
   private final SortedMap<TopicId, SortedMap<Integer, Integer>> epochs;
 
   private HeldPartitions(SortedMap<TopicId, SortedMap<Integer, Integer>> epochs) {
@@ -114,6 +119,13 @@ final class HeldPartitions {
   /** Whether the partitions are the same, regardless of epochs. */
   boolean sameAs(HeldPartitions others) {
     return toSets().equals(others.toSets());
+  }
+
+  /** About what it keeps in the heap. */
+  long heapBytes() {
+    return epochs.values().stream()
+        .mapToLong(one -> TOPIC_BYTES + PARTITION_BYTES * one.size())
+        .sum();
   }
 
   /** The form for responses. */

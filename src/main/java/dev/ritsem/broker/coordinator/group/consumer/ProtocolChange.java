@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -385,20 +386,34 @@ final class ProtocolChange {
   }
 
   /** Writes an assignment for a classic member, in the version that it supports. */
-  Bytes write(ClassicMemberMetadata member, Map<TopicId, SortedSet<Integer>> partitions) {
+  private Bytes write(ClassicMemberMetadata member, Map<TopicId, SortedSet<Integer>> partitions) {
+    return write(versionOf(member), partitions, TopicsImage.of(core.image()));
+  }
+
+  private static Bytes write(
+      int version, Map<TopicId, SortedSet<Integer>> partitions, TopicsImage topics) {
     List<TopicPartition> named = new ArrayList<>();
     partitions.forEach(
         (id, numbers) -> {
-          TopicImage topic = TopicsImage.of(core.image()).find(id);
+          TopicImage topic = topics.find(id);
           if (topic != null) {
             numbers.forEach(number -> named.add(new TopicPartition(topic.name(), number)));
           }
         });
-    int version =
-        ConsumerProtocol.subscription(member.supportedProtocols().get(0).metadata())
-            .map(ConsumerProtocol.Subscription::version)
-            .orElse(0);
     return ConsumerProtocol.writeAssignment(version, named);
+  }
+
+  /** Writes an assignment later, on any thread, with the topics of this moment. */
+  Supplier<Bytes> writeLater(ClassicMemberMetadata member, HeldPartitions partitions) {
+    int version = versionOf(member);
+    TopicsImage topics = TopicsImage.of(core.image());
+    return () -> write(version, partitions.toSets(), topics);
+  }
+
+  private static int versionOf(ClassicMemberMetadata member) {
+    return ConsumerProtocol.subscription(member.supportedProtocols().get(0).metadata())
+        .map(ConsumerProtocol.Subscription::version)
+        .orElse(0);
   }
 
   /** Partitions by topic id, without deleted topics. */

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroup;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroupResult;
@@ -13,11 +14,14 @@ import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.GroupLimits;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles SyncGroup. Versions 0 to 5: from 3 on with static members (KIP-345), from 5 on with the
@@ -48,10 +52,37 @@ public final class SyncGroupHandler implements RequestHandler<SyncGroupRequestDa
             request.protocolName(),
             assignments(request),
             context.connection().softwareName().startsWith(JAVA_CLIENT),
-            CoordinatorReply.to(
-                reply,
-                SyncGroupHandler::answer,
-                refusal -> answer(SyncGroupResult.refusal(refusal.error())))));
+            new InClientsTurn(
+                new CoordinatorReply<Supplier<SyncGroupResult>, Supplier<ApiMessage>>(
+                    result -> () -> answer(result.get()),
+                    refusal -> () -> answer(SyncGroupResult.refusal(refusal.error())),
+                    reply::sendLazily,
+                    reply))));
+  }
+
+  /** Leaves a result that is not built yet to the connection, which builds one at a time. */
+  private record InClientsTurn(ResponseCallback<Supplier<SyncGroupResult>> lazily)
+      implements ResponseCallback<SyncGroupResult> {
+    @Override
+    public void send(SyncGroupResult result) {
+      hold(result.assignment().length());
+      lazily.send(() -> result);
+    }
+
+    @Override
+    public String account() {
+      return lazily.account();
+    }
+
+    @Override
+    public void hold(long bytes) {
+      lazily.hold(bytes);
+    }
+
+    @Override
+    public void refuse(ErrorCode error, @Nullable String message) {
+      lazily.refuse(error, message);
+    }
   }
 
   private static void check(SyncGroupRequestData request, RequestContext context) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.classic.GroupMigration;
 import dev.ritsem.broker.coordinator.group.classic.Heartbeat;
 import dev.ritsem.broker.coordinator.group.classic.JoinGroup;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -95,6 +97,48 @@ class ClassicMembersTest {
     group.log.releaseAppends();
     group.log.advanceMs(REBALANCE_MS);
     assertThat(group.log.memory().used() - before).isLessThan(10_000);
+  }
+
+  @Test
+  void anAssignmentIsChargedAndWrittenLaterAsItWasAtTheSync() {
+    group.topic("one", 4);
+    group.classic.members = twoMembers();
+    group.join("new", "one");
+    join("a", 1, "one", 0, 1);
+    LazySync reply = new LazySync();
+
+    group.log.tell(
+        new SyncGroup(ConsumerGroupDriver.GROUP, "a", null, 6, null, null, Map.of(), false, reply));
+    group.delete("one");
+
+    assertThat(reply.heldBytes).isPositive();
+    assertThat(partitionsOf(reply.later.response().get().assignment())).containsExactly(0, 1);
+  }
+
+  /** Takes only a response that is not built yet. */
+  private static final class LazySync implements ResponseCallback<SyncGroupResult> {
+    final Answer<Supplier<SyncGroupResult>> later = new Answer<>();
+    long heldBytes;
+
+    @Override
+    public ResponseCallback<Supplier<SyncGroupResult>> lazily() {
+      return later;
+    }
+
+    @Override
+    public void hold(long bytes) {
+      heldBytes += bytes;
+    }
+
+    @Override
+    public void send(SyncGroupResult response) {
+      later.refuse(ErrorCode.UNKNOWN_SERVER_ERROR, "built at once");
+    }
+
+    @Override
+    public void refuse(ErrorCode error, @Nullable String message) {
+      later.refuse(error, message);
+    }
   }
 
   @Test

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -212,6 +213,31 @@ class ClassicGroupHandlersTest {
     assertThat(response.errorCode()).isZero();
     assertThat(response.assignment()).isEqualTo(ASSIGNMENT);
     assertThat(response.protocolType()).isEqualTo(version >= 5 ? "consumer" : null);
+  }
+
+  @Test
+  void anAssignmentThatIsNotWrittenYetIsLeftToTheConnection() {
+    List<String> calls = new ArrayList<>();
+    Supplier<SyncGroupResult> result =
+        () -> {
+          calls.add("written");
+          return new SyncGroupResult(ErrorCode.NONE, "consumer", "range", Bytes.wrap(ASSIGNMENT));
+        };
+    groups.on(SyncGroup.class, asked -> asked.reply().lazily().send(result));
+    Reply reply =
+        Replaced.methods(
+            Reply.class,
+            new FutureReply(new CompletableFuture<>(), new AtomicLong()),
+            Map.of("sendLazily", all -> calls.add("lazily")));
+
+    sync.handle(
+        syncing((short) 5),
+        new RequestContext(connection, ApiKeys.SYNC_GROUP, (short) 5, 0, "c", false),
+        reply);
+
+    assertThat(calls).containsExactly("lazily");
+    assertThat(call(sync, 5, syncing((short) 5), SyncGroupResponseData.class).assignment())
+        .isEqualTo(ASSIGNMENT);
   }
 
   @Test

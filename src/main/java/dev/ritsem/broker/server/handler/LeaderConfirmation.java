@@ -4,6 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.SingleFlight;
 import dev.ritsem.broker.replication.role.LeaderClaim;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.BrokerClient;
@@ -17,6 +18,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * The proof that a leader had no successor, like Raft's ReadIndex. The lease is not enough for
  * that: a broker can still hold it when another one has been elected. Thread-safe.
+ *
+ * <p>All users share the connections to the followers, which take only so many calls. So callers
+ * that arrive while the witnesses of their claim are being asked share the next round.
  */
 public final class LeaderConfirmation {
   /** The answers of a witness that has not taken its role in the claimed epoch yet. */
@@ -29,6 +33,8 @@ public final class LeaderConfirmation {
 
   private final PartitionLookup partitions;
   private final BrokerClient brokers;
+  private final SingleFlight<LeaderClaim, Void> confirming = new SingleFlight<>();
+  private final SingleFlight<LeaderClaim, Void> rulingOut = new SingleFlight<>();
 
   public LeaderConfirmation(PartitionLookup partitions, BrokerClient brokers) {
     this.partitions = partitions;
@@ -37,7 +43,9 @@ public final class LeaderConfirmation {
 
   /** Asks all witnesses. Fails with NOT_LEADER_OR_FOLLOWER unless each of them confirms. */
   public CompletableFuture<Void> confirm(LeaderClaim claim) {
-    return askAll(claim, RitsemCalls.CONFIRM_LEADER::result);
+    return confirming
+        .runAfresh(claim, () -> askAll(claim, RitsemCalls.CONFIRM_LEADER::result))
+        .toCompletableFuture();
   }
 
   /**
@@ -45,13 +53,15 @@ public final class LeaderConfirmation {
    * newer leader epoch.
    */
   public CompletableFuture<Void> ruleOutSuccessor(LeaderClaim claim) {
-    return askAll(
-        claim,
-        answer -> {
-          if (LAGGING.stream().noneMatch(error -> error.code() == answer.errorCode())) {
-            var unused = RitsemCalls.CONFIRM_LEADER.result(answer);
-          }
-        });
+    return rulingOut
+        .runAfresh(claim, () -> askAll(claim, LeaderConfirmation::checkUnlessLagging))
+        .toCompletableFuture();
+  }
+
+  private static void checkUnlessLagging(EnvelopeResponseData answer) {
+    if (LAGGING.stream().noneMatch(error -> error.code() == answer.errorCode())) {
+      var unused = RitsemCalls.CONFIRM_LEADER.result(answer);
+    }
   }
 
   /**

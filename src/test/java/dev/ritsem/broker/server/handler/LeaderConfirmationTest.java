@@ -8,16 +8,31 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.replication.role.LeaderClaim;
+import dev.ritsem.wire.calls.RitsemCalls;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderConfirmationTest {
   private static final LeaderClaim CLAIM =
       new LeaderClaim(
           new TopicIdPartition(new TopicId(1, 1), "topic", 0), 3, List.of(new BrokerId(2)));
+
+  private final List<CompletableFuture<ApiMessage>> asked = new ArrayList<>();
+  private final LeaderConfirmation waiting =
+      new LeaderConfirmation(
+          new PartitionLookup(new LedPartitions(), CoreController.ofBrokers(1).publisher()),
+          (broker, api, request, version) -> {
+            asked.add(new CompletableFuture<>());
+            return asked.get(asked.size() - 1);
+          });
 
   @ParameterizedTest
   @CsvSource({
@@ -39,5 +54,43 @@ class LeaderConfirmationTest {
     assertThat(confirmation.confirm(CLAIM)).isCompletedExceptionally();
     assertThat(confirmation.ruleOutSuccessor(CLAIM).isCompletedExceptionally())
         .isEqualTo(mayHaveSuccessor);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void callersThatArriveDuringAConfirmationShareTheNextOne(boolean mustFollow) {
+    Function<LeaderClaim, CompletableFuture<Void>> ask =
+        mustFollow ? waiting::confirm : waiting::ruleOutSuccessor;
+    CompletableFuture<Void> first = ask.apply(CLAIM);
+    List<CompletableFuture<Void>> later = List.of(ask.apply(CLAIM), ask.apply(CLAIM));
+    assertThat(asked).hasSize(1);
+
+    asked.get(0).complete(RitsemCalls.CONFIRM_LEADER.response(new RitsemCalls.Empty()));
+    assertThat(first).isCompleted();
+    assertThat(later).noneMatch(CompletableFuture::isDone);
+
+    asked.get(1).complete(answer(ErrorCode.FENCED_LEADER_EPOCH));
+    assertThat(later).allMatch(CompletableFuture::isCompletedExceptionally);
+    assertThat(asked).hasSize(2);
+  }
+
+  @Test
+  void aConfirmationIsNotSharedWithTheWeakerQuestion() {
+    var unused = waiting.ruleOutSuccessor(CLAIM);
+    CompletableFuture<Void> ruledOut = waiting.ruleOutSuccessor(CLAIM);
+    CompletableFuture<Void> confirmed = waiting.confirm(CLAIM);
+    CompletableFuture<Void> ruledOutToo = waiting.ruleOutSuccessor(CLAIM);
+
+    for (int i = 0; i < asked.size(); i++) {
+      asked.get(i).complete(answer(ErrorCode.UNKNOWN_LEADER_EPOCH));
+    }
+
+    assertThat(confirmed).isCompletedExceptionally();
+    assertThat(ruledOut).isCompleted();
+    assertThat(ruledOutToo).isCompleted();
+  }
+
+  private static EnvelopeResponseData answer(ErrorCode error) {
+    return new EnvelopeResponseData().setErrorCode(error.code());
   }
 }

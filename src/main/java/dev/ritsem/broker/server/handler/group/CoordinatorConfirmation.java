@@ -4,7 +4,6 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicIdPartition;
-import dev.ritsem.base.concurrent.SingleFlight;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
@@ -26,9 +25,6 @@ public final class CoordinatorConfirmation {
   private final BrokerId self;
   private final ImagePublisher images;
   private final Function<LeaderClaim, CompletionStage<Void>> witnesses;
-
-  /** All users share the connections to the followers, which take only so many calls. */
-  private final SingleFlight<LeaderClaim, Void> asked = new SingleFlight<>();
 
   /**
    * @param witnesses see {@link
@@ -59,8 +55,8 @@ public final class CoordinatorConfirmation {
             new TopicIdPartition(topic.id(), topic.name(), partition),
             registration.leaderEpoch(),
             followers);
-    return asked
-        .runAfresh(claim, () -> witnesses.apply(claim))
+    return witnesses
+        .apply(claim)
         .handle(
             (confirmed, failure) ->
                 failure == null ? ErrorCode.NONE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);

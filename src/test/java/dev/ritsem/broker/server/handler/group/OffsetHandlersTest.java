@@ -359,36 +359,6 @@ class OffsetHandlersTest {
         .allMatch(claim -> claim.witnesses().size() == 2);
   }
 
-  @Test
-  void requestsThatArriveDuringAConfirmationShareTheNextOne() {
-    CoreController cluster = CoreController.ofBrokers(3);
-    cluster.create(new NewTopic(SystemTopics.CONSUMER_OFFSETS, 1, 3, Map.of()));
-    List<CompletableFuture<Void>> asked = new ArrayList<>();
-    OffsetFetchHandler handler =
-        fetchHandler(
-            cluster,
-            claim -> {
-              asked.add(new CompletableFuture<>());
-              return asked.get(asked.size() - 1);
-            });
-    for (String group : List.of("first", "second", "third")) {
-      HandlerCalls.start(
-          handler,
-          9,
-          new OffsetFetchRequestData().setRequireStable(true).setGroups(List.of(asking(group))),
-          new HandlerCalls.SomeConnection("PLAINTEXT", null));
-    }
-    assertThat(asked).hasSize(1);
-
-    asked.get(0).complete(null);
-    assertThat(groups.requests()).extracting(one -> one.entityId()).containsExactly("first");
-    assertThat(asked).hasSize(2);
-
-    asked.get(1).complete(null);
-    assertThat(groups.requests()).hasSize(3);
-    assertThat(asked).hasSize(2);
-  }
-
   /** The handler of the broker that leads the offsets topic. */
   private OffsetFetchHandler fetchHandler(
       CoreController cluster, Function<LeaderClaim, CompletionStage<Void>> witnesses) {

@@ -1,6 +1,8 @@
 package dev.ritsem.wire.schema;
 
+import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.Queue;
 import org.apache.avro.Schema;
 
 /**
@@ -13,49 +15,52 @@ final class AvroGrammar {
 
   private static final long TYPES_PER_SYMBOL = 3;
 
-  /** The size of each record; 1 for those that are being counted. */
+  /** The size of each record with the records in it, without the members of other types. */
   private final IdentityHashMap<Schema, Long> sizes = new IdentityHashMap<>();
 
   private long total;
 
   private AvroGrammar() {}
 
-  /** The number of types; {@link #TYPES_MAX} or more if the grammar must not be made. */
-  static long sizeOf(Schema schema) {
+  static AvroGrammar of(Schema schema) {
     AvroGrammar grammar = new AvroGrammar();
-    var unused = grammar.apart(schema);
-    IdentityHashMap<Schema, Boolean> finished = new IdentityHashMap<>();
-    return grammar.sizes.keySet().stream().anyMatch(record -> isEndless(record, finished))
-        ? TYPES_MAX
-        : grammar.total;
+    // Members of arrays, maps and unions wait until the records around them have their size.
+    Queue<Schema> members = new ArrayDeque<>();
+    long root = grammar.size(schema, members);
+    if (schema.getType() != Schema.Type.RECORD) {
+      grammar.total += root;
+    }
+    while (!members.isEmpty()) {
+      long size = grammar.size(members.remove(), members);
+      grammar.total += size;
+    }
+    return grammar;
   }
 
-  /** Whether a record contains itself without a union, array or map that could end it. */
-  private static boolean isEndless(Schema schema, IdentityHashMap<Schema, Boolean> finished) {
-    if (schema.getType() != Schema.Type.RECORD) {
-      return false;
-    }
-    Boolean known = finished.putIfAbsent(schema, false);
-    if (known != null) {
-      return !known;
-    }
-    for (Schema.Field field : schema.getFields()) {
-      if (isEndless(field.schema(), finished)) {
-        return true;
-      }
-    }
-    finished.put(schema, true);
-    return false;
+  /** The number of types; {@link #TYPES_MAX} or more if the grammar must not be made. */
+  long types() {
+    return total;
+  }
+
+  /** The types that a parser puts on its stack when a value of a type begins; 0 unless a record. */
+  long stackedTypes(Schema type) {
+    return type.getType() == Schema.Type.RECORD ? sizes.getOrDefault(type, TYPES_MAX) : 0;
   }
 
   /** The types that a schema adds to the record that has it. */
-  private long size(Schema schema) {
+  private long size(Schema schema, Queue<Schema> members) {
     return switch (schema.getType()) {
-      case RECORD -> record(schema);
-      case ARRAY -> apart(schema.getElementType());
-      case MAP -> apart(schema.getValueType());
+      case RECORD -> record(schema, members);
+      case ARRAY -> {
+        members.add(schema.getElementType());
+        yield 1;
+      }
+      case MAP -> {
+        members.add(schema.getValueType());
+        yield 1;
+      }
       case UNION -> {
-        schema.getTypes().forEach(this::apart);
+        members.addAll(schema.getTypes());
         yield 1;
       }
       // The resolver makes tables of the symbols for each use.
@@ -64,23 +69,19 @@ final class AvroGrammar {
     };
   }
 
-  /** Counts a type that is written out by itself, and is one type for those around it. */
-  private long apart(Schema schema) {
-    long size = size(schema);
-    total += size;
-    return 1;
-  }
-
-  private long record(Schema schema) {
-    Long known = sizes.putIfAbsent(schema, 1L);
+  private long record(Schema schema, Queue<Schema> members) {
+    // One that is met while it is counted contains itself, without anything that could end it.
+    Long known = sizes.putIfAbsent(schema, TYPES_MAX);
     if (known != null) {
       return known;
     }
     long size = 1;
     for (Schema.Field field : schema.getFields()) {
-      size = Math.min(TYPES_MAX, size + size(field.schema()));
+      size = Math.min(TYPES_MAX, size + size(field.schema(), members));
     }
     sizes.put(schema, size);
+    // It is also written out by itself.
+    total += size;
     return size;
   }
 }

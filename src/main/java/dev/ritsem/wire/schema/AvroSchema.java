@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A schema of Apache Avro. */
 final class AvroSchema implements ParsedSchema {
+  /** The stack for so many types is small beside any schema. */
+  private static final long SMALL_STACK_TYPES = 500;
+
   private final Schema schema;
+  private final AvroGrammar grammar;
 
   /** It takes long to build, and serves one thread at a time. */
   private final AtomicReference<@Nullable ResolvingDecoder> idleResolver = new AtomicReference<>();
@@ -47,7 +51,8 @@ final class AvroSchema implements ParsedSchema {
       Schema schema, List<Schema> referenced, AvroOutline outline, Optional<String> invalidName) {
     this.invalidName = invalidName;
     this.fixedBytesMax = outline.fixedBytesMax();
-    long types = AvroGrammar.sizeOf(schema);
+    this.grammar = AvroGrammar.of(schema);
+    long types = grammar.types();
     this.isTooLargeForJson = types >= AvroGrammar.TYPES_MAX;
     // With the grammar that the resolver keeps.
     this.expandedBytes = outline.namesBytes() + (isTooLargeForJson ? 0 : types * Long.BYTES);
@@ -179,20 +184,37 @@ final class AvroSchema implements ParsedSchema {
     private static final int MAP_BYTES = 150;
     private static final int ELEMENT_BYTES = 50;
 
+    /** On the stacks of the decoder and the resolver, which are copied to grow. */
+    private static final int STACKED_TYPE_BYTES = 32;
+
+    private final AvroGrammar grammar;
+    private final long bytesMax;
     private long bytes;
 
-    UncachedReader(Schema schema) {
+    /** Of the records that have begun and not ended. A recursive one counts at each level. */
+    private long stackedTypes;
+
+    private long stackedTypesPeak;
+
+    UncachedReader(Schema schema, AvroGrammar grammar, long bytesMax) {
       super(schema, schema, GenericData.get());
+      this.grammar = grammar;
+      this.bytesMax = bytesMax;
     }
 
     @Override
     protected Object readWithoutConversion(Object old, Schema expected, ResolvingDecoder in)
         throws IOException {
       bytes += expected.getType() == Schema.Type.MAP ? MAP_BYTES : ELEMENT_BYTES;
-      if (bytes > BYTES_MAX) {
-        throw SchemaLimitException.ofMemory(BYTES_MAX);
+      long types = grammar.stackedTypes(expected);
+      stackedTypes += types;
+      stackedTypesPeak = Math.max(stackedTypesPeak, stackedTypes);
+      if (bytes > bytesMax || STACKED_TYPE_BYTES * stackedTypes > bytesMax) {
+        throw SchemaLimitException.ofMemory(bytesMax);
       }
-      return super.readWithoutConversion(old, expected, in);
+      Object value = super.readWithoutConversion(old, expected, in);
+      stackedTypes -= types;
+      return value;
     }
 
     Object read(ResolvingDecoder resolver, Decoder input) throws IOException {
@@ -203,15 +225,23 @@ final class AvroSchema implements ParsedSchema {
     }
   }
 
-  private Object read(Decoder input) throws IOException {
+  private Object read(Decoder input, long bytesMax) throws IOException {
     ResolvingDecoder resolver = idleResolver.getAndSet(null);
     if (resolver == null) {
       resolver = DecoderFactory.get().resolvingDecoder(schema, schema, null);
     }
-    Object value = new UncachedReader(schema).read(resolver, input);
-    // Without its input, which may be large.
-    idleResolver.set((ResolvingDecoder) resolver.configure(null));
+    UncachedReader reader = new UncachedReader(schema, grammar, bytesMax);
+    Object value = reader.read(resolver, input);
+    // Its stack never shrinks, and the weight of the schema covers only the grammar.
+    if (reader.stackedTypesPeak <= grammar.types() + SMALL_STACK_TYPES) {
+      // Without its input, which may be large.
+      idleResolver.set((ResolvingDecoder) resolver.configure(null));
+    }
     return value;
+  }
+
+  boolean hasIdleResolver() {
+    return idleResolver.get() != null;
   }
 
   private void checkGrammar() throws IOException {
@@ -224,6 +254,11 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public byte[] bytesOf(String json) throws IOException {
+    return encode(json, UncachedReader.BYTES_MAX);
+  }
+
+  /** See {@link #bytesOf(String)}, with a limit for the memory that the value takes. */
+  byte[] encode(String json, long bytesMax) throws IOException {
     // Avro's reader allocates this size before it looks at the value.
     if (fixedBytesMax > AvroInput.BYTES_MAX) {
       throw new IOException(
@@ -234,8 +269,8 @@ final class AvroSchema implements ParsedSchema {
               AvroInput.BYTES_MAX));
     }
     checkGrammar();
-    AvroJsonBuffers.check(json, UncachedReader.BYTES_MAX);
-    Object value = read(DecoderFactory.get().jsonDecoder(schema, json));
+    AvroJsonBuffers.check(json, bytesMax);
+    Object value = read(DecoderFactory.get().jsonDecoder(schema, json), bytesMax);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);
     new GenericDatumWriter<>(schema).write(value, encoder);

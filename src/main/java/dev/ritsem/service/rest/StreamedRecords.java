@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -87,11 +88,24 @@ record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
         .waiting()
         .during(
             call.owner(),
-            resultBytes(call.part("topic"), records),
+            heldBytes(call.part("topic"), records),
             () ->
                 produce
                     .write(call, valid, sentBytes)
                     .thenApply(written -> lines(call, records, written.iterator())));
+  }
+
+  /** What waits for the valid records to be written: the results, and the faults of the others. */
+  static long heldBytes(String topic, List<EncodedRecord> records) {
+    // Records with the same unusable schema share one fault.
+    long characters =
+        records.stream()
+            .map(EncodedRecord::fault)
+            .filter(Objects::nonNull)
+            .distinct()
+            .mapToLong(fault -> String.valueOf(fault.getMessage()).length())
+            .sum();
+    return resultBytes(topic, records) + Character.BYTES * characters;
   }
 
   /** About the size of the results. Rejects records whose results would be too large. */

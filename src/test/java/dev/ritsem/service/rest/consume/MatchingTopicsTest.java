@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.limit.PatternThread;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,28 @@ class MatchingTopicsTest {
     assertThat(matched).hasValue(1);
     assertThat(matching.among(List.of("orders", "ordinary")))
         .isCompletedWithValue(List.of("orders", "ordinary"));
+  }
+
+  @Test
+  void keepsNeitherTheTopicsNorTheNamesThatMatch() {
+    MatchingTopics matching = new MatchingTopics("ord.*", "ada", thread);
+    List<String> first = new ArrayList<>(List.of("rides", "orders"));
+    assertThat(matching.among(first)).isCompletedWithValue(List.of("orders"));
+    first.clear();
+    String equal = new StringBuilder("ord").append("ers").toString();
+
+    assertThat(matching.among(List.of("rides", equal)).toCompletableFuture().join())
+        .singleElement()
+        .isSameAs(equal);
+    assertThat(matched).hasValue(1);
+  }
+
+  @Test
+  void theSameLettersInOtherNamesAreMatchedAgain() {
+    MatchingTopics matching = new MatchingTopics("a", "ada", thread);
+
+    assertThat(matching.among(List.of("a", "bc"))).isCompletedWithValue(List.of("a"));
+    assertThat(matching.among(List.of("ab", "c"))).isCompletedWithValue(List.of());
   }
 
   /** Compiled as it is, it takes gigabytes, and the node ends. */

@@ -45,6 +45,11 @@ public class ReplicasInMemory implements Replicas {
   }
 
   @Override
+  public long historyBytes() {
+    return 0;
+  }
+
+  @Override
   public BrokerTopicMetrics metrics() {
     return BrokerTopicMetrics.ofAllTopics();
   }

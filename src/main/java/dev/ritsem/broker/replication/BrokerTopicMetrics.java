@@ -19,6 +19,9 @@ public final class BrokerTopicMetrics {
   private static final MetricName BEAN =
       MetricName.of("kafka.server", "BrokerTopicMetrics", "Count");
 
+  /** The counter and the meter of one event. */
+  private static final long EVENT_BYTES = 150;
+
   /** The counted values, with Kafka's names. */
   public enum Event {
     MESSAGES_IN("MessagesInPerSec", true),
@@ -112,6 +115,12 @@ public final class BrokerTopicMetrics {
   /** Whether there was any event. As in Kafka, a topic without one has no metrics. */
   boolean isUsed() {
     return counts != null;
+  }
+
+  /** The heap that the counters take. */
+  public long heapBytes() {
+    Counts known = counts;
+    return known == null ? 0 : known.adders().size() * EVENT_BYTES;
   }
 
   private Counts counts() {

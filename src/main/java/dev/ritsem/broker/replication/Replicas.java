@@ -33,6 +33,12 @@ public interface Replicas {
    */
   Collection<? extends Partition> all();
 
+  /**
+   * The heap that past use has left, which idle replicas keep too: the counters of their topics and
+   * the index of their events in the journal.
+   */
+  long historyBytes();
+
   /** Counts the traffic of all topics. */
   BrokerTopicMetrics metrics();
 

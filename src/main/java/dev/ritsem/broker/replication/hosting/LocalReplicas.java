@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of a running node. */
 public final class LocalReplicas implements Replicas {
+  private final ActorSystem<?> system;
   private final ReplicaRegistry registry;
   private final MemoryBudget memory;
   private final ActorRef<ReplicaSupervisor.Command> supervisor;
@@ -68,6 +69,7 @@ public final class LocalReplicas implements Replicas {
   private final ImagePublisher.Subscription subscription;
 
   private LocalReplicas(
+      ActorSystem<?> system,
       ReplicaRegistry registry,
       ActorRef<ReplicaSupervisor.Command> supervisor,
       ActorRef<IsrProposals.Command> proposals,
@@ -76,6 +78,7 @@ public final class LocalReplicas implements Replicas {
       List<ReplicaDirectory> directories,
       Parts parts,
       Executor blockingIo) {
+    this.system = system;
     this.memory = parts.memory();
     ImagePublisher images = parts.images();
     this.blockingIo = blockingIo;
@@ -192,6 +195,7 @@ public final class LocalReplicas implements Replicas {
                         ready)),
                 "replicas");
     return new LocalReplicas(
+        system,
         registry,
         supervisor,
         proposals,
@@ -280,6 +284,11 @@ public final class LocalReplicas implements Replicas {
   @Override
   public Collection<? extends Partition> all() {
     return registry.all();
+  }
+
+  @Override
+  public long historyBytes() {
+    return registry.metricsBytes() + LocalJournalSetup.indexBytesOf(system);
   }
 
   @Override

@@ -1,11 +1,8 @@
 package dev.ritsem.broker.replication.journal;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalIndex {
   private final Map<String, Entries> entries = new HashMap<>();
+  private long eventCount;
 
   /**
    * The place of a record.
@@ -36,7 +34,7 @@ final class JournalIndex {
   }
 
   private static final class Entries {
-    private final NavigableMap<Long, Location> events = new TreeMap<>();
+    private final EventLocations events = new EventLocations();
     private @Nullable Location deletion;
     private long deletedTo;
 
@@ -46,6 +44,11 @@ final class JournalIndex {
 
   int persistenceIdCount() {
     return entries.size();
+  }
+
+  /** The heap that the events of all ids take here. */
+  long heapBytes() {
+    return eventCount * EventLocations.EVENT_BYTES;
   }
 
   /** The highest sequence number that an id was ever given; 0 for an id that wrote nothing. */
@@ -71,10 +74,10 @@ final class JournalIndex {
     known.highestSequenceNr = Math.max(known.highestSequenceNr, sequenceNr);
   }
 
-  /** Where the events of a range lie, by sequence number. */
-  Map<Long, Location> find(String persistenceId, long from, long to) {
+  /** Where the first events of a range lie, by sequence number. */
+  Map<Long, Location> find(String persistenceId, long from, long to, int countMax) {
     Entries known = entries.get(persistenceId);
-    return known == null || from > to ? Map.of() : known.events.subMap(from, true, to, true);
+    return known == null ? Map.of() : known.events.find(from, to, countMax);
   }
 
   void apply(JournalEntry entry, Location location) {
@@ -93,7 +96,7 @@ final class JournalIndex {
   /** Removes an id, so that its entries are obsolete. */
   void remove(String persistenceId) {
     Entries removed = entries.remove(persistenceId);
-    removed.events.values().forEach(JournalIndex::forget);
+    removeEvents(removed, Long.MAX_VALUE);
     forget(removed.deletion);
   }
 
@@ -112,7 +115,9 @@ final class JournalIndex {
     Entries known = of(event);
     known.highestSequenceNr = Math.max(known.highestSequenceNr, event.sequenceNr());
     if (event.sequenceNr() > known.deletedTo) {
-      forget(known.events.put(event.sequenceNr(), location));
+      Location replaced = known.events.put(event.sequenceNr(), location);
+      forget(replaced);
+      eventCount += replaced == null ? 1 : 0;
       location.segment().addLiveBytes(location.bytes());
     }
   }
@@ -124,9 +129,13 @@ final class JournalIndex {
     forget(known.deletion);
     known.deletion = location;
     location.segment().addLiveBytes(location.bytes());
-    Collection<Location> deleted = known.events.headMap(known.deletedTo, true).values();
-    deleted.forEach(JournalIndex::forget);
-    deleted.clear();
+    removeEvents(known, known.deletedTo);
+  }
+
+  private void removeEvents(Entries known, long toSequenceNr) {
+    List<Location> removed = known.events.removeTo(toSequenceNr);
+    removed.forEach(JournalIndex::forget);
+    eventCount -= removed.size();
   }
 
   private Entries of(JournalEntry entry) {

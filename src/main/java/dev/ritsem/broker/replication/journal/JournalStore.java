@@ -161,6 +161,10 @@ final class JournalStore implements AutoCloseable {
     return index.persistenceIdCount();
   }
 
+  long indexBytes() {
+    return index.heapBytes();
+  }
+
   int segmentCount() {
     return segments.size();
   }
@@ -230,8 +234,8 @@ final class JournalStore implements AutoCloseable {
     List<JournalEntry> batch = List.of();
     long bytes = 0;
     for (Map.Entry<Long, Location> found :
-        index.find(persistenceId, fromSequenceNr, toSequenceNr).entrySet()) {
-      if (events.size() >= countMax || bytes >= bytesMax) {
+        index.find(persistenceId, fromSequenceNr, toSequenceNr, countMax).entrySet()) {
+      if (bytes >= bytesMax) {
         break;
       }
       Location at = found.getValue();

@@ -51,6 +51,7 @@ public class LocalJournal extends AsyncWriteJournal {
 
   private static final int REPLAY_BYTES_MAX = 1024 * 1024;
 
+  private final LocalJournalSetup setup;
   private final OpenedFiles<JournalStore> store;
   private final EventSerialization serialization;
 
@@ -90,7 +91,7 @@ public class LocalJournal extends AsyncWriteJournal {
    */
   public LocalJournal(Config config) {
     SupervisionTree.watchSelf(context());
-    LocalJournalSetup setup = LocalJournalSetup.of(context().system());
+    this.setup = LocalJournalSetup.of(context().system());
     setup.started(self());
     this.serialization = new EventSerialization(context().system());
     this.marksLostEvents = config.getBoolean("mark-lost-events");
@@ -101,10 +102,16 @@ public class LocalJournal extends AsyncWriteJournal {
             setup.clock(),
             Math.toIntExact(config.getBytes("segment-bytes")),
             setup.repairs());
-    this.store = OpenedFiles.attempt("the journal", () -> JournalStore.open(parts, acknowledged));
+    this.store = OpenedFiles.attempt("the journal", () -> open(parts));
     if (store.failure() != null) {
       context().system().log().error(store.failure(), "The journal cannot be opened");
     }
+  }
+
+  private JournalStore open(JournalStore.Parts parts) throws IOException {
+    JournalStore opened = JournalStore.open(parts, acknowledged);
+    setup.measureIndex(opened);
+    return opened;
   }
 
   /**
@@ -278,6 +285,7 @@ public class LocalJournal extends AsyncWriteJournal {
       abandonStore(e);
       return;
     }
+    setup.measureIndex(open);
     takeAnswers().forEach(Answer::give);
     try {
       if (open.compact()) {

@@ -20,6 +20,7 @@ public final class LocalJournalSetup extends Setup {
   private final Path directory;
   private final Clock clock;
   private final JournalRepairs repairs = new JournalRepairs();
+  private volatile long indexBytes;
 
   /** The plugins that Akka has made; each holds a thread, and the journal its files. */
   private final Set<ActorRef<?>> plugins = ConcurrentHashMap.newKeySet();
@@ -53,6 +54,15 @@ public final class LocalJournalSetup extends Setup {
   /** The repairs of a system's journal and snapshots. */
   public static JournalRepairs repairsOf(akka.actor.typed.ActorSystem<?> system) {
     return of(Adapter.toClassic(system)).repairs;
+  }
+
+  /** The heap that the events take in the index of a system's journal, as of its last flush. */
+  public static long indexBytesOf(akka.actor.typed.ActorSystem<?> system) {
+    return of(Adapter.toClassic(system)).indexBytes;
+  }
+
+  void measureIndex(JournalStore store) {
+    indexBytes = store.indexBytes();
   }
 
   JournalRepairs repairs() {

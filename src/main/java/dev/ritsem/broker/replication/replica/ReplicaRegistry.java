@@ -38,6 +38,15 @@ public final class ReplicaRegistry {
     return allTopics.ofTopic(id.topic());
   }
 
+  /** The heap that the counters of all topics take. */
+  public long metricsBytes() {
+    return all().stream()
+        .map(ReplicaHandle::metrics)
+        .distinct()
+        .mapToLong(BrokerTopicMetrics::heapBytes)
+        .sum();
+  }
+
   public RepairMetrics repairMetrics() {
     return repairMetrics;
   }

@@ -169,6 +169,7 @@ public final class MetadataMemory {
       ifAllActive += ACTIVE_REPLICA_BYTES;
       ofReplicas += replica.isIdle() ? IDLE_REPLICA_BYTES : ACTIVE_REPLICA_BYTES;
     }
+    long ofHistory = replicas.historyBytes();
     synchronized (this) {
       measured = now;
       long reserved = budget.reserve(ifAllActive - ofReplicas);
@@ -180,7 +181,7 @@ public final class MetadataMemory {
           && measurements - unanswered.element().measurement() >= MEASUREMENTS_UNTIL_DROPPED) {
         pendingBytes -= unanswered.remove().bytes();
       }
-      charge.resize(now.bytes() + ofReplicas);
+      charge.resize(now.bytes() + ofReplicas + ofHistory);
     }
   }
 }

@@ -281,6 +281,11 @@ class GroupMetricsTest {
     }
 
     @Override
+    public long historyBytes() {
+      return 0;
+    }
+
+    @Override
     public BrokerTopicMetrics metrics() {
       return BrokerTopicMetrics.ofAllTopics();
     }

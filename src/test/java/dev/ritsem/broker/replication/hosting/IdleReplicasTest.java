@@ -18,6 +18,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
@@ -94,6 +95,20 @@ class IdleReplicasTest {
     int bytes = read.records().sizeInBytes();
     read.records().release();
     return bytes;
+  }
+
+  @Test
+  void theHistoryIsTheJournalsIndexAndTheCountersOfEachTopicOnce() {
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      partition.append(Batches.allReplicas("a"), answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
+      partition.metrics().count(BrokerTopicMetrics.Event.BYTES_IN);
+
+      long counters = partition.metrics().heapBytes();
+      assertThat(counters).isGreaterThan(2_000);
+      assertThat(node.replicas().historyBytes()).isStrictlyBetween(counters, 2 * counters);
+    }
   }
 
   @Test

@@ -84,6 +84,24 @@ class JournalStoreTest {
   }
 
   @Test
+  void theSizeOfTheIndexFollowsTheLiveEvents() throws IOException {
+    for (long n = 1; n <= 200; n++) {
+      store.write(List.of(event("a", n)));
+      store.write(List.of(event("b", n)));
+    }
+    assertThat(store.indexBytes()).isEqualTo(400L * EventLocations.EVENT_BYTES);
+
+    store.deleteTo("a", 190);
+    store.deleteTo("b", 180);
+    assertThat(store.compact()).isTrue();
+    reopen();
+    assertThat(store.indexBytes()).isEqualTo(30L * EventLocations.EVENT_BYTES);
+
+    store.drop("b"::equals);
+    assertThat(store.indexBytes()).isEqualTo(10L * EventLocations.EVENT_BYTES);
+  }
+
+  @Test
   void eventsOfManyIdsAreReadAfterARestart() throws IOException {
     for (long n = 1; n <= 50; n++) {
       for (String id : List.of("a", "b", "c")) {

@@ -177,6 +177,22 @@ class MetadataMemoryTest {
     assertThat(admits(creationOf("b", 1))).isFalse();
   }
 
+  @Test
+  void whatPastUseOfReplicasHasLeftIsCharged() {
+    ReplicasInMemory used =
+        new ReplicasInMemory(List.of()) {
+          @Override
+          public long historyBytes() {
+            return 1_000_000;
+          }
+        };
+    images.publish(cluster.image);
+
+    new MetadataMemory(budget, images, used, Settings::defaults).measure();
+
+    assertThat(budget.used(MemoryUse.METADATA)).isGreaterThan(1_000_000);
+  }
+
   private MetadataMemory measureIdleReplicas(int count) {
     Partition idle =
         (Partition)

@@ -62,6 +62,8 @@ public enum OperationLimit {
   PARSED_VALUE(16),
   /** The metrics of one kind whose number is up to clients. They stay, and are not charged. */
   METRICS_OF_CLIENTS(64),
+  /** The JMX beans of one kind that topics have. They stay, and are not charged. */
+  BEANS_OF_TOPICS(20),
   /** One reading of the lag of all groups. A node may run two. */
   LAG_READING(8);
 

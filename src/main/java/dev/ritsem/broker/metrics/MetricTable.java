@@ -33,12 +33,20 @@ public final class MetricTable<R> {
   private static final int GROUP_BEANS_MAX =
       (int) Math.min(10_000, OperationLimit.METRICS_OF_CLIENTS.bytes() / BEAN_BYTES);
 
+  /** A bean with a long topic name, which needs no quotes and has one byte per character. */
+  private static final long TOPIC_BEAN_BYTES = 1_000;
+
+  /** Of a table with a row for each topic or partition. */
+  private static final int TOPIC_BEANS_MAX =
+      (int) Math.min(Integer.MAX_VALUE, OperationLimit.BEANS_OF_TOPICS.bytes() / TOPIC_BEAN_BYTES);
+
   private static final Set<String> GROUP_KEYS = Set.of("group", "consumergroup");
 
   private final List<String> keys;
   private final Rows<R> rows;
   private final List<Column<R>> columns = new ArrayList<>();
   private Predicate<R> idle = row -> false;
+  private boolean beansAreCharged;
 
   /** Null before it is needed; no columns are added afterwards. */
   private @Nullable Map<MetricName, List<Column<R>>> beans;
@@ -157,10 +165,12 @@ public final class MetricTable<R> {
 
   /**
    * Rows of unused objects have no beans and meters of their own, which need much more memory than
-   * the objects. The {@link Rows#basis} must change when an object is used.
+   * the objects. The {@link Rows#basis} must change when an object is used. The memory budget must
+   * count the beans as part of each used object, because their number is not limited.
    */
   public MetricTable<R> withoutBeansOf(Predicate<R> unused) {
     idle = unused;
+    beansAreCharged = true;
     return this;
   }
 
@@ -170,9 +180,13 @@ public final class MetricTable<R> {
 
   /** How many rows may have beans. */
   int rowsWithBeansMax() {
-    return Collections.disjoint(keys, GROUP_KEYS)
-        ? Integer.MAX_VALUE
-        : GROUP_BEANS_MAX / Math.max(1, beans().size());
+    int beansOfRow = Math.max(1, beans().size());
+    if (!Collections.disjoint(keys, GROUP_KEYS)) {
+      return GROUP_BEANS_MAX / beansOfRow;
+    }
+    return keys.contains("topic") && !beansAreCharged
+        ? TOPIC_BEANS_MAX / beansOfRow
+        : Integer.MAX_VALUE;
   }
 
   /** Whether the row with this key is left out, because the ID of its group is too long. */

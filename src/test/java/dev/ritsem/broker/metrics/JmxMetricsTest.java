@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import javax.management.AttributeNotFoundException;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
@@ -121,5 +122,38 @@ class JmxMetricsTest {
     assertThat(names.size())
         .isEqualTo(Math.min(10_000, OperationLimit.METRICS_OF_CLIENTS.bytes() / 2_000) / 2 * 2);
     assertThat(names).noneMatch(one -> one.toString().contains("xxx"));
+  }
+
+  @Test
+  void theBeansOfTopicsTakeASmallPartOfTheHeap() {
+    long beansMax = Runtime.getRuntime().maxMemory() / 20 / 1_000;
+    MetricTable<String> topics = topics(beansMax / 13 + 10);
+
+    assertThat(shownRows(topics)).isEqualTo(beansMax / 13);
+    assertThat(new PrometheusText(PrometheusText.EVERYTHING).add(topics).toString().lines())
+        .filteredOn(line -> line.startsWith("d_t_bean0{"))
+        .hasSize(topics.rows().all().size());
+  }
+
+  @Test
+  void theBeansOfReplicasAreNotLimitedBecauseTheyAreCharged() {
+    long count = Runtime.getRuntime().maxMemory() / 20 / 1_000 / 13 + 10;
+
+    assertThat(shownRows(topics(count).withoutBeansOf(row -> false))).isEqualTo(count);
+  }
+
+  private static MetricTable<String> topics(long count) {
+    List<String> names = LongStream.range(0, count).mapToObj(i -> "topic-" + i).toList();
+    MetricTable<String> table =
+        new MetricTable<>(List.of("topic"), MetricTable.Rows.searching(() -> names, List::of));
+    for (int i = 0; i < 13; i++) {
+      table.gauge(MetricName.of("d", "t", "").tagged("name", "bean" + i), name -> 1);
+    }
+    return table;
+  }
+
+  private long shownRows(MetricTable<String> table) {
+    jmx.sampled(List.of(table));
+    return server.queryNames(name("d:name=bean0,*"), null).size();
   }
 }

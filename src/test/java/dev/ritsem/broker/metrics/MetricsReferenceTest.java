@@ -72,6 +72,8 @@ class MetricsReferenceTest {
         longer than 255 characters.
       - The same length applies to share partitions, of which at most 2,500 per node have MBeans.
       - With a heap below 1.3 GB, fewer groups, partition lags and share partitions have MBeans, in proportion to the heap.
+      - About 4,000 topics per GB of heap have MBeans on a node. Those of tiered storage are limited separately, to about as
+        many topics and 25,000 partitions. Prometheus shows all of them.
       - `metric.reporters` plugins and Micrometer receive each metric for at most 1,000 topics, partitions or groups.
       - If nodes share a JVM, an MBean whose name is already taken gets the additional key `node`.
 

@@ -129,15 +129,15 @@ public final class PrometheusText {
    * Adds a single value.
    *
    * @param family the metric's name
+   * @param labels must not change: they are read when the line is written
    */
   public PrometheusText add(
       String family, MetricsObserver.Kind kind, Map<String, String> labels, double value) {
     if (!isShown(labels)) {
       return this;
     }
-    PrometheusName name =
-        new PrometheusName(family, PrometheusName.typeOf(kind), PrometheusName.labels(labels));
-    add(name, text -> write(text, name, "", value));
+    PrometheusName name = new PrometheusName(family, PrometheusName.typeOf(kind), "");
+    add(name, text -> write(text, name, PrometheusName.labels(labels), value));
     return this;
   }
 

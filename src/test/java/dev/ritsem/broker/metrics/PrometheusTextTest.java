@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -138,6 +139,22 @@ class PrometheusTextTest {
     text.add(table);
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000 * 255);
+  }
+
+  @Test
+  void aTextHoldsNoCopyOfTheLabelsOfSingleValues() {
+    Map<String, String> labels = Map.of("a", "\"".repeat(5_000));
+    PrometheusText text = new PrometheusText(PrometheusText.EVERYTHING);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    for (int i = 0; i < 1_000; i++) {
+      text.add("f", MetricsObserver.Kind.GAUGE, labels, 1);
+    }
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1_000 * 5_000);
+    assertThat(text.parts().next())
+        .startsWith("# TYPE f gauge\nf{a=\"" + "\\\"".repeat(5_000) + "\"} 1\n");
   }
 
   @Test

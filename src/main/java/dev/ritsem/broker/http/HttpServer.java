@@ -9,6 +9,7 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.BindFaults;
 import dev.ritsem.wire.transport.ClosingIoHandler;
 import dev.ritsem.wire.transport.EventLoops;
+import dev.ritsem.wire.transport.TimedReads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -84,6 +85,7 @@ public final class HttpServer {
 
   private final HttpAddress address;
   private final HttpLogin login;
+  private final TimedReads reads;
   private final HttpConnection.Parts parts;
   private volatile String place = "none: the HTTP server has not started";
 
@@ -110,6 +112,7 @@ public final class HttpServer {
       RandomGenerator random) {
     this.address = address;
     this.login = login;
+    this.reads = new TimedReads(clock);
     this.loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("ritsem-http", true), ClosingIoHandler.factory());
@@ -202,6 +205,7 @@ public final class HttpServer {
         .group(loop)
         .channel(NioServerSocketChannel.class)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, EVENT_BYTES_MAX)
+        .childOption(ChannelOption.RECVBUF_ALLOCATOR, reads)
         .childHandler(
             new ChannelInitializer<SocketChannel>() {
               @Override

@@ -18,6 +18,7 @@ import dev.ritsem.wire.transport.HeldFiles;
 import dev.ritsem.wire.transport.PendingBytes;
 import dev.ritsem.wire.transport.RequestMemory;
 import dev.ritsem.wire.transport.StartNotice;
+import dev.ritsem.wire.transport.TimedReads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -420,6 +421,7 @@ public final class SocketServer {
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.ALLOCATOR, loops.allocator())
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, new TimedReads(parts.clock()))
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARK)

@@ -305,8 +305,7 @@ final class FetchOperation implements Runnable {
       int bytes = part.records() == null ? 0 : part.records().sizeInBytes();
       bytesRead += bytes;
       // Most partitions have nothing to read, which spares the clock.
-      if ((bytes > 0 || part.errorCode() == ErrorCode.MESSAGE_TOO_LARGE.code())
-          && turns.isTimeUp()) {
+      if ((bytes > 0 || part.errorCode() != ErrorCode.NONE.code()) && turns.isTimeUp()) {
         isTimeUp = true;
         answerAtOnce = true;
       }

@@ -143,6 +143,30 @@ class FetchOperationTest {
     assertThat(ends).containsExactly(1L, 0L, 0L);
   }
 
+  /** As when expired records were looked for, and there is no memory to remove them. */
+  @Test
+  void aSlowFailureLeavesFurtherPartitionsForTheNextRequest() {
+    AtomicInteger slowReads = new AtomicInteger();
+    LogView log =
+        Replaced.methods(
+            LogView.class,
+            slowLog.partition().view().leaderLog(-1),
+            Map.of(
+                "read",
+                all -> {
+                  if ((int) all[1] == 0) {
+                    return LogRead.empty(0);
+                  }
+                  slowReads.incrementAndGet();
+                  clock.advanceMs(1_000);
+                  throw new WireException(ErrorCode.REPLICA_NOT_AVAILABLE);
+                }));
+
+    fetchCommitted(log, 3, 1_000);
+
+    assertThat(slowReads).hasValue(1);
+  }
+
   /** The session is not charged for them, and their topic may be deleted. */
   @Test
   void aSessionKeepsNoMetricsBetweenRequests() {

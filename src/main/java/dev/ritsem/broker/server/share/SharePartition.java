@@ -48,8 +48,14 @@ import org.slf4j.LoggerFactory;
 public final class SharePartition {
   private static final Logger logger = LoggerFactory.getLogger(SharePartition.class);
 
-  /** Reads of one request that may find only records that are not for consumers. */
+  /** Reads in one turn of a request that may find only records that are not for consumers. */
   private static final int READS_MAX = 100;
+
+  /** After this time, further reads wait for the next turn. */
+  private static final long READING_NANOS_MAX = Duration.ofMillis(100).toNanos();
+
+  /** Never the number of {@link #changes}, so that a request that waits goes on at once. */
+  private static final long UNFINISHED = -1;
 
   /** Bounds the batches and aborted transactions that one read brings into the heap. */
   private static final int READ_BYTES_MAX = 16 << 20;
@@ -314,6 +320,10 @@ public final class SharePartition {
     return new Acquired(List.of(), RecordsSlice.EMPTY, readableEnd, changes);
   }
 
+  private static Acquired unfinished() {
+    return new Acquired(List.of(), RecordsSlice.EMPTY, -1, UNFINISHED);
+  }
+
   /** The budget does not tell when memory is free again, so waiting requests try after a pause. */
   private Acquired nothingForLackOfMemory() {
     if (!waitsForMemory) {
@@ -337,12 +347,17 @@ public final class SharePartition {
     boolean committed = parts.values().readsCommitted(key.groupId());
     long end = committed ? log.lastStableOffset() : log.highWatermark();
     DecompressedBytes decompressed = new DecompressedBytes();
-    for (int reads = 0;
-        reads < READS_MAX && !decompressed.areTooMany() && from.mayAcquire();
-        reads++) {
+    long first = from.nextFetchOffset();
+    long startNanos = parts.clock().nanoTime();
+    for (int reads = 0; from.mayAcquire(); reads++) {
       long next = from.nextFetchOffset();
       if (next >= end) {
         return nothing(end);
+      }
+      boolean isTimeUp = reads > 0 && parts.clock().nanoTime() - startNanos > READING_NANOS_MAX;
+      if (isTimeUp || reads == READS_MAX || decompressed.areTooMany()) {
+        // In front of a corrupt batch, another turn would get no further either.
+        return next == first ? nothing(end) : unfinished();
       }
       LogRead read = log.read(next, Math.min(maxBytes, READ_BYTES_MAX), true, end);
       if (read.isEmpty() || read.records().sizeInBytes() < Math.min(minBytes, READ_BYTES_MAX / 2)) {
@@ -373,7 +388,7 @@ public final class SharePartition {
         }
       }
     }
-    return nothing(from.mayAcquire() ? end : -1);
+    return nothing(-1);
   }
 
   /** Null if there is no memory for that now. */

@@ -17,8 +17,11 @@ import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.BatchRules;
 import dev.ritsem.wire.record.BatchValidator;
 import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.Origin;
 import dev.ritsem.wire.record.ValidatedBatches;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,7 @@ public final class SlowLog {
   private final LedPartition led = new LedPartitions().add(new TopicId(1, 1), "t", 0);
   private final List<Runnable> waiting = new ArrayList<>();
   private final Runnable onRead;
+  private boolean isDamaged;
 
   public SlowLog(Runnable onRead) {
     this.onRead = onRead;
@@ -36,8 +40,12 @@ public final class SlowLog {
 
   /** Appends a batch of one record with a value of that size. All records have the same key. */
   public SlowLog append(Compression codec, int valueBytes) {
+    return append(codec, valueBytes, -1);
+  }
+
+  public SlowLog append(Compression codec, int valueBytes, long timestampMs) {
     try (BatchBuilder batch = new BatchBuilder(codec)) {
-      batch.append(-1, ByteBuffer.allocate(1), ByteBuffer.allocate(valueBytes), List.of());
+      batch.append(timestampMs, ByteBuffer.allocate(1), ByteBuffer.allocate(valueBytes), List.of());
       ValidatedBatches batches =
           BatchValidator.validate(batch.build(), BatchRules.INTERNAL, 0, Origin.CLIENT);
       led.append(
@@ -48,6 +56,11 @@ public final class SlowLog {
     waiting.clear();
     woken.forEach(Runnable::run);
     return this;
+  }
+
+  /** From now on, the last batch of each read is corrupt. */
+  public void damage() {
+    isDamaged = true;
   }
 
   public void configure(LogConfig config) {
@@ -86,6 +99,16 @@ public final class SlowLog {
     if (!read.isEmpty()) {
       onRead.run();
     }
-    return read;
+    return isDamaged && !read.isEmpty() ? damaged(read) : read;
+  }
+
+  private static LogRead damaged(LogRead read) {
+    ByteBuffer bytes = ByteBuffer.allocate(read.records().sizeInBytes());
+    try {
+      bytes.put(read.takeBytes()).flip().put(bytes.limit() - 2, (byte) 1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new LogRead(new MemoryRecordsSlice(bytes), read.fetchOffset(), read.upToOffset());
   }
 }

@@ -308,6 +308,65 @@ class ShareCostsTest {
   }
 
   @Test
+  void aSlowSearchForRecordsLeavesTheEventLoopAfterOneRead() {
+    appendExpired(10);
+    readMs = 1_000;
+
+    var waiting = HandlerCalls.start(handler, 2, waitingForOneBatch(), connection);
+    loop.runTasks();
+
+    assertThat(reads).isOne();
+    assertThat(waiting.sent()).isNotDone();
+  }
+
+  /** Another member holds the first record, so no move of the start offset wakes the fetch. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1_000})
+  void aWaitingFetchGoesOnBehindManyExpiredRecords(long msPerRead) {
+    log.append(Compression.NONE, 1);
+    appendExpired(150);
+    log.append(Compression.NONE, 1);
+    AcquireRequest other = new AcquireRequest("other", 1, 1, false);
+    share("g", 0, "mallory").acquire(other, 1, 0).records().release();
+    readMs = msPerRead;
+
+    var waiting = HandlerCalls.start(handler, 2, waitingForOneBatch(), connection);
+    loop.runScheduled();
+
+    assertThat(waiting.sent()).isCompleted();
+    var response = (ShareFetchResponseData) waiting.sent().join();
+    assertThat(response.responses().iterator().next().partitions().get(0).acquiredRecords())
+        .extracting(range -> range.firstOffset())
+        .containsExactly(151L);
+  }
+
+  @Test
+  void aFetchWaitsInFrontOfACorruptBatch() {
+    log.append(Compression.NONE, 1).damage();
+    SharePartition share = share("g", 0, "mallory");
+    finishWork();
+    AtomicBoolean isWoken = new AtomicBoolean();
+
+    var nothing = share.acquire(new AcquireRequest("member", 10, 10, false), 1 << 20, 0);
+    share.await(nothing, () -> isWoken.set(true));
+
+    assertThat(nothing.ranges()).isEmpty();
+    assertThat(isWoken).isFalse();
+  }
+
+  private void appendExpired(int batches) {
+    IntStream.range(0, batches).forEach(i -> log.append(Compression.NONE, 1, 0));
+    log.configure(LogConfig.of(Map.of("ritsem.record.ttl.ms", "1000"), NodeSettings.of(Map.of())));
+    clock.advanceMs(2_000);
+    share("g", 0, "mallory");
+    finishWork();
+  }
+
+  private static ShareFetchRequestData waitingForOneBatch() {
+    return request(0, 0).setMaxBytes(1).setMaxWaitMs(60_000);
+  }
+
+  @Test
   void aResponseEndsAtTheBrokersLimit() {
     log.append(Compression.NONE, RESPONSE_BYTES_MAX);
     IntStream.range(0, 3).forEach(i -> share("g", i, "mallory"));

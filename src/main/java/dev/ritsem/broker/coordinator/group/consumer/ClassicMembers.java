@@ -15,8 +15,8 @@ import dev.ritsem.broker.coordinator.group.classic.LeaveGroupResult;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroup;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroupResult;
 import dev.ritsem.broker.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
+import dev.ritsem.broker.coordinator.group.consumer.ProtocolChange.UnwrittenAssignment;
 import dev.ritsem.broker.coordinator.group.modern.ModernHeartbeat;
-import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicMemberMetadata;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMemberMetadata;
@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -178,14 +177,13 @@ final class ClassicMembers {
     }
     core.classicTimers().synced(member, output);
     // Thousands of responses may wait for one write, and outlast the member's assignment.
-    HeldPartitions assigned = member.current().assigned();
-    sync.reply().hold(assigned.heapBytes());
-    Supplier<Bytes> assignment = change.writeLater(metadata, assigned);
+    UnwrittenAssignment assignment = change.assignmentOf(member);
+    sync.reply().hold(assignment.heapBytes());
     output.answer(
         sync.reply().lazily(),
         () ->
             new SyncGroupResult(
-                ErrorCode.NONE, sync.protocolType(), sync.protocolName(), assignment.get()));
+                ErrorCode.NONE, sync.protocolType(), sync.protocolName(), assignment.write()));
   }
 
   void heartbeat(Heartbeat heartbeat, StateMachineOutput<GroupEvent> output) {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -46,6 +47,10 @@ final class HeldPartitions {
 
   boolean isEmpty() {
     return epochs.isEmpty();
+  }
+
+  Set<TopicId> topics() {
+    return Collections.unmodifiableSet(epochs.keySet());
   }
 
   boolean contains(TopicId topic, int partition) {

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.CoordinatorEventFormat;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.classic.ClassicSide;
@@ -34,7 +35,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -387,27 +387,51 @@ final class ProtocolChange {
 
   /** Writes an assignment for a classic member, in the version that it supports. */
   private Bytes write(ClassicMemberMetadata member, Map<TopicId, SortedSet<Integer>> partitions) {
-    return write(versionOf(member), partitions, TopicsImage.of(core.image()));
+    return write(versionOf(member), partitions, namesOf(partitions.keySet()));
   }
 
   private static Bytes write(
-      int version, Map<TopicId, SortedSet<Integer>> partitions, TopicsImage topics) {
+      int version, Map<TopicId, SortedSet<Integer>> partitions, Map<TopicId, String> names) {
     List<TopicPartition> named = new ArrayList<>();
     partitions.forEach(
         (id, numbers) -> {
-          TopicImage topic = topics.find(id);
-          if (topic != null) {
-            numbers.forEach(number -> named.add(new TopicPartition(topic.name(), number)));
+          String name = names.get(id);
+          if (name != null) {
+            numbers.forEach(number -> named.add(new TopicPartition(name, number)));
           }
         });
     return ConsumerProtocol.writeAssignment(version, named);
   }
 
-  /** Writes an assignment later, on any thread, with the topics of this moment. */
-  Supplier<Bytes> writeLater(ClassicMemberMetadata member, HeldPartitions partitions) {
-    int version = versionOf(member);
+  /** The assignment of a classic member, with the names that its topics have at this moment. */
+  UnwrittenAssignment assignmentOf(Member member) {
+    HeldPartitions assigned = member.current().assigned();
+    return new UnwrittenAssignment(
+        versionOf(member.requireClassic()), assigned, namesOf(assigned.topics()));
+  }
+
+  /** Can be written later, on any thread. It refers to no image, which may be old by then. */
+  record UnwrittenAssignment(int version, HeldPartitions partitions, Map<TopicId, String> names) {
+    Bytes write() {
+      return ProtocolChange.write(version, partitions.toSets(), names);
+    }
+
+    long heapBytes() {
+      return partitions.heapBytes() + HeapSize.of(names);
+    }
+  }
+
+  /** Without deleted topics. */
+  private Map<TopicId, String> namesOf(Set<TopicId> ids) {
     TopicsImage topics = TopicsImage.of(core.image());
-    return () -> write(version, partitions.toSets(), topics);
+    Map<TopicId, String> names = new HashMap<>();
+    for (TopicId id : ids) {
+      TopicImage topic = topics.find(id);
+      if (topic != null) {
+        names.put(id, topic.name());
+      }
+    }
+    return names;
   }
 
   private static int versionOf(ClassicMemberMetadata member) {

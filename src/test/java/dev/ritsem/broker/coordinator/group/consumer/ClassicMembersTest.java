@@ -21,6 +21,7 @@ import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMemberMetadata;
 import dev.ritsem.testing.CollidingNames;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ class ClassicMembersTest {
 
   @Test
   void anAssignmentIsChargedAndWrittenLaterAsItWasAtTheSync() {
-    group.topic("one", 4);
+    TopicId topic = group.topic("one", 4);
     group.classic.members = twoMembers();
     group.join("new", "one");
     join("a", 1, "one", 0, 1);
@@ -111,8 +112,34 @@ class ClassicMembersTest {
         new SyncGroup(ConsumerGroupDriver.GROUP, "a", null, 6, null, null, Map.of(), false, reply));
     group.delete("one");
 
-    assertThat(reply.heldBytes).isPositive();
+    assertThat(reply.heldBytes)
+        .as("the partitions and the name")
+        .isGreaterThan(HeldPartitions.at(6, partitions(topic, 0, 1)).heapBytes());
     assertThat(partitionsOf(reply.later.response().get().assignment())).containsExactly(0, 1);
+  }
+
+  @Test
+  void aWaitingAssignmentKeepsNoOtherTopic() {
+    group.topic("one", 4);
+    WeakReference<String> other = nameOfNewTopic("x", 200);
+    group.classic.members = twoMembers();
+    group.join("new", "one");
+    join("a", 1, "one", 0, 1);
+    LazySync reply = new LazySync();
+
+    group.log.tell(
+        new SyncGroup(ConsumerGroupDriver.GROUP, "a", null, 6, null, null, Map.of(), false, reply));
+    group.delete("x".repeat(200));
+    System.gc();
+
+    assertThat(other.get()).isNull();
+    assertThat(partitionsOf(reply.later.response().get().assignment())).containsExactly(0, 1);
+  }
+
+  private WeakReference<String> nameOfNewTopic(String letter, int length) {
+    String name = letter.repeat(length);
+    group.topic(name, 1);
+    return new WeakReference<>(name);
   }
 
   /** Takes only a response that is not built yet. */

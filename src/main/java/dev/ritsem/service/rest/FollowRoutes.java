@@ -9,7 +9,7 @@ import akka.stream.UniqueKillSwitch;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
-import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.EventStream;
 import dev.ritsem.broker.http.HttpCall;
@@ -55,7 +55,7 @@ final class FollowRoutes {
   private final UserQuotas quotas;
   private final ActorSystem<?> system;
   private final Clock clock;
-  private final FairExecutor turns;
+  private final UserThreads turns;
   private final UserLimit streams =
       new UserLimit("event streams", STREAMS_MAX, STREAMS_OF_USER_MAX);
 
@@ -66,7 +66,7 @@ final class FollowRoutes {
       Clock clock,
       Function<RequestAccess, SchemaDecoder> schemas,
       UserQuotas quotas,
-      FairExecutor turns) {
+      UserThreads turns) {
     this.topics = topics;
     this.reader = reader;
     this.system = system;

@@ -56,6 +56,11 @@ record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas, Clock clock) 
    * then, because later records may need other schemas.
    */
   CompletionStage<HttpReply> of(KeyPage page, Executor threads) {
+    return CompletableFuture.completedFuture(page)
+        .thenComposeAsync(same -> writeNow(page, threads), threads);
+  }
+
+  private CompletionStage<HttpReply> writeNow(KeyPage page, Executor threads) {
     Set<Integer> missing = new TreeSet<>();
     WrittenPage first = write(page, page.records().size(), missing);
     int seen = first.records();

@@ -1,5 +1,6 @@
 package dev.ritsem.service.rest;
 
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
@@ -19,7 +20,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * The endpoint that reads one page of a key's records, with a {@code ReadKey} call to the leader.
  *
  * @param pending limits the number of pages in memory
- * @param threads decode pages, which is too slow for an event loop
+ * @param threads parse the leaders' responses, which is too slow for an event loop
+ * @param decoders decode the records of pages
  */
 record KeyReadRoute(
     ServiceContext node,
@@ -27,7 +29,8 @@ record KeyReadRoute(
     UserTopics topics,
     UserQuotas quotas,
     UserMemory pending,
-    Executor threads) {
+    Executor threads,
+    UserThreads decoders) {
   private static final int RECORDS_MAX = 1_000;
 
   /** The response of the leader, its records, and their JSON, which is copied once. */
@@ -66,7 +69,7 @@ record KeyReadRoute(
                 .thenCompose(
                     page -> {
                       int unused = quotas.read(call.access(), reply.storedBytes(page));
-                      return reply.of(page, threads);
+                      return reply.of(page, decoders.of(call.owner()));
                     }));
   }
 

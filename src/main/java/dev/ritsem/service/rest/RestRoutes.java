@@ -2,8 +2,8 @@ package dev.ritsem.service.rest;
 
 import akka.Done;
 import akka.stream.Materializer;
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.PatternThread;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.BodySchemas;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.UserMemory;
@@ -42,9 +42,10 @@ final class RestRoutes {
   private final UserTurns lagTurns;
 
   /**
-   * @param threads make batches and responses
+   * @param threads make batches and responses, in order of arrival and so only in quick steps
+   * @param decoders decode records, which a schema can make slow
    */
-  RestRoutes(ServiceContext node, Executor threads) {
+  RestRoutes(ServiceContext node, Executor threads, UserThreads decoders) {
     UserTopics topics = new UserTopics(node);
     UserMemory memory = new UserMemory(node.memory());
     UserQuotas quotas = new UserQuotas(node);
@@ -56,13 +57,7 @@ final class RestRoutes {
         new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata(), node.memory());
     this.follow =
         new FollowRoutes(
-            topics,
-            reader,
-            node.system(),
-            node.clock(),
-            node::schemasOf,
-            quotas,
-            FairExecutor.inOrder(threads, RestService.THREADS));
+            topics, reader, node.system(), node.clock(), node::schemasOf, quotas, decoders);
     // Commits wait for replication, which must not delay the node's other calls.
     BrokerClient coordinators = node.brokers().withOwnConnections();
     this.consumers =
@@ -80,7 +75,7 @@ final class RestRoutes {
                     node::schemasOf,
                     Materializer.matFromSystem(node.system()),
                     node.clock(),
-                    threads),
+                    decoders),
                 node.memory(),
                 node.clock(),
                 PatternThread.start(),
@@ -105,7 +100,7 @@ final class RestRoutes {
     this.appendToKey =
         new KeyAppendRoute(
             produce, new NodeConnector(keyLeaders, node.nodeId(), node.clock()), node.system());
-    this.readKey = new KeyReadRoute(node, keyLeaders, topics, quotas, memory, threads);
+    this.readKey = new KeyReadRoute(node, keyLeaders, topics, quotas, memory, threads, decoders);
   }
 
   LocalConsumers consumers() {

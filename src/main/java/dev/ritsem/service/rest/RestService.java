@@ -5,12 +5,14 @@ import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.Lazy;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.rest.consume.ConsumerCall;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 
 /** Kafka over HTTP, for programs without a client of its protocol. */
 public final class RestService implements Service {
@@ -20,7 +22,7 @@ public final class RestService implements Service {
   /** Where the paths are at the console's address; Confluent's servers have them there, too. */
   private static final String PREFIX = "/kafka";
 
-  static final int THREADS = 2;
+  private static final int THREADS = 2;
   private static final int PORT_MAX = 65_535;
 
   private static final Setting<Integer> PORT =
@@ -40,7 +42,9 @@ public final class RestService implements Service {
   @Override
   public void start(ServiceContext node) {
     Executor threads = IdleThreads.of("ritsem-rest", THREADS);
-    Lazy<RestRoutes> paths = new Lazy<>(() -> new RestRoutes(node, threads));
+    ExecutorService decoding = IdleThreads.of("ritsem-rest-records", THREADS);
+    Lazy<RestRoutes> paths =
+        new Lazy<>(() -> new RestRoutes(node, threads, new UserThreads(decoding, THREADS)));
     node.serve("records over HTTP", PORT, PREFIX, prefix -> paths.get().below(prefix));
     // A forwarded call can be the first use, and arrives on an event loop of the broker.
     node.answer(
@@ -54,6 +58,7 @@ public final class RestService implements Service {
             paths
                 .ifCreated()
                 .map(RestRoutes::close)
-                .orElse(CompletableFuture.completedStage(Done.getInstance())));
+                .orElse(CompletableFuture.completedStage(Done.getInstance()))
+                .whenComplete((done, failure) -> decoding.shutdown()));
   }
 }

@@ -8,7 +8,9 @@ import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.SteppingClock;
 import dev.ritsem.wire.calls.KeyPage;
 import dev.ritsem.wire.calls.KeyRead;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,20 @@ class KeyPageReplyTest {
     assertThat(UTF_8.decode(((HttpReply.Document) reply).body()).toString())
         .contains(emoji, "\"valueBase64\":\"AA==\"")
         .endsWith("}]}");
+  }
+
+  @Test
+  void aPageIsNotWrittenOnTheThreadThatBringsIt() {
+    List<Runnable> tasks = new ArrayList<>();
+
+    CompletionStage<HttpReply> reply =
+        new KeyPageReply(
+                new KeyRead("topic", 0, new byte[1], 1, 1, 1, false), null, new ManualClock(0))
+            .of(new KeyPage(0, 0, 0, List.of()), tasks::add);
+
+    assertThat(reply).isNotDone();
+    tasks.forEach(Runnable::run);
+    assertThat(reply).isCompleted();
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.testing.CollidingNames;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -259,6 +260,58 @@ class RestConsumersTest {
     assertThat(post(consumer + "/subscription", "{\"topic_pattern\":\"(\"}").statusCode())
         .isEqualTo(400);
     assertThat(get(consumer + "/subscription").body()).isEqualTo("{\"topics\":[]}");
+    rest.delete(next(), consumer);
+  }
+
+  @Test
+  void aSubscriptionToManyTopicsWithEqualHashesIsRefused() throws Exception {
+    IntStream.range(0, 251)
+        .parallel()
+        .mapToObj(i -> CollidingNames.of(i, 32))
+        .forEach(name -> rest.cluster().createTopic("same" + name, 1, 1, Map.of()));
+    String consumer = create("same", "a", "");
+
+    await(
+        "the refusal",
+        () ->
+            isRefusedForHashes(post(consumer + "/subscription", "{\"topic_pattern\":\"same.*\"}")));
+    rest.delete(next(), consumer);
+  }
+
+  @Test
+  void aConsumerThatIsAssignedManyPartitionsWithEqualHashesFails() throws Exception {
+    // Partition 1 of each second topic has the hash of the first ones.
+    IntStream.range(0, 126)
+        .parallel()
+        .mapToObj(i -> CollidingNames.of(i, 32))
+        .forEach(
+            name -> {
+              rest.cluster().createTopic("alike" + name + "b0", 1, 1, Map.of());
+              rest.cluster().createTopic("alike" + name + "a0", 2, 1, Map.of());
+            });
+    String consumer = create("alike", "a", "");
+    assertThat(post(consumer + "/subscription", "{\"topic_pattern\":\"alike.*\"}").statusCode())
+        .isEqualTo(204);
+
+    await("the refusal", () -> isRefusedForHashes(get(consumer + "/records?timeout=100")));
+    rest.delete(next(), consumer);
+  }
+
+  private static boolean isRefusedForHashes(HttpResponse<String> response) {
+    return response.statusCode() == 400 && response.body().contains("the same hash");
+  }
+
+  @Test
+  void recordsAreDecodedOnThreadsOfTheirOwn() throws Exception {
+    rest.cluster().createTopic("decoded", 3, 3, Map.of());
+    write("decoded", 0, 1);
+    String consumer = create("decoders", "a", "");
+    post(consumer + "/assignments", "{\"partitions\":[{\"topic\":\"decoded\",\"partition\":0}]}");
+
+    assertThat(read(consumer, 1)).containsExactly(0);
+
+    assertThat(Thread.getAllStackTraces().keySet())
+        .anyMatch(thread -> thread.getName().startsWith("ritsem-rest-records"));
     rest.delete(next(), consumer);
   }
 

@@ -4,6 +4,7 @@ import akka.stream.Attributes;
 import akka.stream.Materializer;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.EqualHashes;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.CoreStage;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
@@ -249,7 +250,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
             isEmpty ->
                 isEmpty
                     ? CompletableFuture.completedFuture(null)
-                    : commit(() -> Map.copyOf(delivered), NO_EPOCH)
+                    : commit(() -> new HashMap<>(delivered), NO_EPOCH)
                         .thenAccept(
                             offsets -> calls().tell(core -> offsets.forEach(delivered::remove))));
   }
@@ -362,6 +363,9 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
     release(core, core.takeReleasing());
     List<AssignedPartition> added = core.takeNew(nowMs());
     if (!added.isEmpty()) {
+      // Too many end the stage, whose every poll would take long.
+      EqualHashes hashes = new EqualHashes();
+      core.assignments().forEach(assigned -> hashes.add(assigned.partition()));
       calls().tell(same -> added.forEach(partition -> same.start(partition, Optional.empty())));
     }
     core.fetch()

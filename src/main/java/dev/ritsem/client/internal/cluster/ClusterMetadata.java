@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.cluster;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +32,7 @@ public final class ClusterMetadata {
 
   private ClusterMetadata(Map<Integer, BrokerAddress> brokers, Map<String, TopicMetadata> topics) {
     this.brokers = Map.copyOf(brokers);
-    this.topics = Map.copyOf(topics);
+    this.topics = HashedCopy.of(topics);
     Map<Uuid, String> ids = new HashMap<>();
     topics.values().forEach(topic -> ids.put(topic.id(), topic.name()));
     ids.remove(Uuid.ZERO_UUID);

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.group;
 
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.client.internal.consumer.Position;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +12,7 @@ public sealed interface GroupSubscriptionMode {
   /** A member that shares the partitions of these topics. */
   record Topics(Set<String> names) implements GroupSubscriptionMode {
     public Topics {
-      names = Set.copyOf(names);
+      names = HashedCopy.of(names);
     }
   }
 

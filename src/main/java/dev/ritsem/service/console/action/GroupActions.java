@@ -1,6 +1,7 @@
 package dev.ritsem.service.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.EqualHashes;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
@@ -22,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class GroupActions {
   /** The offsets of 10,000 partitions. */
   private static final int BODY_BYTES_MAX = 1 << 20;
-
-  /** Maps search partitions with equal hashes one by one. Numbered topics have a few dozen. */
-  private static final int EQUAL_HASHES_MAX = 250;
 
   private static final String GROUP = "/api/groups/{group}";
 
@@ -57,7 +55,7 @@ final class GroupActions {
   private static CompletionStage<Outcome> setOffsets(HttpCall call, UserCluster cluster) {
     String group = call.part("group");
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    Map<Integer, Integer> hashes = new HashMap<>();
+    EqualHashes hashes = new EqualHashes();
     for (JsonNode one : ActionBody.of(call).json().path("offsets")) {
       long offset = one.path("to").asLong(-1);
       if (offset < 0) {
@@ -65,10 +63,7 @@ final class GroupActions {
       }
       TopicPartition partition =
           new TopicPartition(one.path("topic").asText(), one.path("partition").asInt());
-      if (hashes.merge(partition.hashCode(), 1, Integer::sum) > EQUAL_HASHES_MAX) {
-        throw HttpException.badRequest(
-            "Too many partitions have the same hash: reset one topic at a time.");
-      }
+      hashes.add(partition);
       offsets.put(partition, new OffsetAndMetadata(offset));
     }
     if (offsets.isEmpty()) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.base.LetterCase;
+import dev.ritsem.base.limit.EqualHashes;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.wire.schema.UntrustedJson;
@@ -122,7 +123,8 @@ public record ConsumerBody(JsonNode json) {
 
   Set<TopicPartition> partitions() {
     Set<TopicPartition> partitions = new HashSet<>();
-    items("partitions", PARTITIONS_MAX).forEach(one -> partitions.add(partition(one)));
+    EqualHashes hashes = new EqualHashes();
+    items("partitions", PARTITIONS_MAX).forEach(one -> partitions.add(partition(one, hashes)));
     return partitions;
   }
 
@@ -138,23 +140,27 @@ public record ConsumerBody(JsonNode json) {
 
   private Map<TopicPartition, Long> offsets(int added) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
+    EqualHashes hashes = new EqualHashes();
     for (JsonNode one : items("offsets", PARTITIONS_MAX)) {
       JsonNode offset = one.path("offset");
       if (!offset.canConvertToLong() || offset.asLong() + added < 0) {
         throw HttpException.badRequest(
             "an offset must be an integer of at least %s, not %s".formatted(-added, offset));
       }
-      offsets.put(partition(one), offset.asLong() + added);
+      offsets.put(partition(one, hashes), offset.asLong() + added);
     }
     return offsets;
   }
 
-  private static TopicPartition partition(JsonNode one) {
+  private static TopicPartition partition(JsonNode one, EqualHashes hashes) {
     JsonNode partition = one.path("partition");
     if (!one.path("topic").isTextual() || !partition.canConvertToInt() || partition.asInt() < 0) {
       throw HttpException.badRequest(
           "a partition must have the form {\"topic\":\"rides\",\"partition\":0}, not " + one);
     }
-    return new TopicPartition(topicName(one.path("topic")), partition.asInt());
+    TopicPartition named = new TopicPartition(topicName(one.path("topic")), partition.asInt());
+    hashes.add(named.topic());
+    hashes.add(named);
+    return named;
   }
 }

@@ -1,7 +1,10 @@
 package dev.ritsem.service.rest.consume;
 
 import akka.stream.Materializer;
+import dev.ritsem.base.limit.EqualHashes;
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -11,15 +14,14 @@ import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.LocalMetadata;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +51,7 @@ public final class HttpConsumer {
    * What consumers use.
    *
    * @param connectors reach the cluster with the permissions of a user
-   * @param threads decode records
+   * @param decoders decode records
    */
   public record Parts(
       LocalMetadata metadata,
@@ -58,7 +60,7 @@ public final class HttpConsumer {
       Function<RequestAccess, SchemaDecoder> schemas,
       Materializer materializer,
       Clock clock,
-      Executor threads) {}
+      UserThreads decoders) {}
 
   private final Options options;
   private final Parts parts;
@@ -140,9 +142,10 @@ public final class HttpConsumer {
 
   /** The member would keep asking the node for the others, several times a second. */
   private Set<String> existing(Set<String> names) {
-    return names.stream()
-        .filter(name -> parts.metadata().topic(name) != null)
-        .collect(Collectors.toUnmodifiableSet());
+    List<String> found =
+        names.stream().filter(name -> parts.metadata().topic(name) != null).toList();
+    found.forEach(new EqualHashes()::add);
+    return HashedCopy.of(found);
   }
 
   private CompletionStage<Void> join(Set<String> names) {
@@ -215,7 +218,8 @@ public final class HttpConsumer {
       return done(records);
     }
     RecordPoll poll =
-        new RecordPoll(parts.reader(), positions, records, parts.clock(), parts.threads());
+        new RecordPoll(
+            parts.reader(), positions, records, parts.clock(), parts.decoders().of(account));
     return current
         .autoCommit()
         .thenCompose(committed -> parts.reader().inTurn(account, poll::run))

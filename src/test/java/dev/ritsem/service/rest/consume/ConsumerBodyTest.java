@@ -3,6 +3,9 @@ package dev.ritsem.service.rest.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.testing.CollidingNames;
+import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -37,6 +40,39 @@ class ConsumerBodyTest {
   void aBodyWhoseTreeWouldBeHugeIsRefused() {
     assertThatThrownBy(() -> ConsumerBody.parse("{\"a\":[" + "[[]],".repeat(190_000) + "0]}"))
         .hasMessageContaining("Token count");
+  }
+
+  @Test
+  void manyPartitionsOrTopicsWithEqualHashesAreRefused() {
+    ConsumerBody topics = listing(251, i -> new TopicPartition(CollidingNames.of(i, 32), i));
+    ConsumerBody partitions =
+        listing(
+            251,
+            i -> new TopicPartition(CollidingNames.of(i, 32) + (i % 2 == 0 ? "b0" : "a0"), i % 2));
+
+    for (ConsumerBody body : List.of(topics, partitions)) {
+      assertThatThrownBy(body::partitions).hasMessageContaining("the same hash");
+      assertThatThrownBy(body::commits).hasMessageContaining("the same hash");
+    }
+    assertThat(listing(250, i -> new TopicPartition(CollidingNames.of(i, 32), 0)).partitions())
+        .hasSize(250);
+  }
+
+  @Test
+  void aCommitMayNameItsPartitionOnceForEachRecord() {
+    assertThat(listing(500, i -> new TopicPartition("a", 0)).commits()).hasSize(1);
+  }
+
+  private static ConsumerBody listing(int count, IntFunction<TopicPartition> partitions) {
+    List<String> items =
+        IntStream.range(0, count)
+            .mapToObj(partitions)
+            .map(
+                one ->
+                    "{\"topic\":\"%s\",\"partition\":%s,\"offset\":0}"
+                        .formatted(one.topic(), one.partition()))
+            .toList();
+    return ConsumerBody.parse("{\"partitions\":%s,\"offsets\":%s}".formatted(items, items));
   }
 
   private static String partitions(int count) {

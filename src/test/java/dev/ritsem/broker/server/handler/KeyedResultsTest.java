@@ -19,6 +19,7 @@ import dev.ritsem.broker.server.handler.topic.DescribeTopicPartitionsHandler;
 import dev.ritsem.broker.server.handler.topic.MetadataHandler;
 import dev.ritsem.broker.server.handler.transaction.AddPartitionsToTxnHandler;
 import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.testing.CollidingNames;
 import dev.ritsem.wire.protocol.MalformedRequestException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -210,7 +211,8 @@ class KeyedResultsTest {
   @Test
   void refusesToDeleteRecordsOfManyTopicsWithEqualHashes() {
     List<DeleteRecordsTopic> topics =
-        EqualHashes.names(20_000).stream()
+        IntStream.range(0, 20_000)
+            .mapToObj(i -> CollidingNames.of(i, 42))
             .map(name -> new DeleteRecordsTopic().setName(name))
             .toList();
 

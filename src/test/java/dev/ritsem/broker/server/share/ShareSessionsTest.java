@@ -10,7 +10,6 @@ import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.handler.ClosableConnection;
-import dev.ritsem.broker.server.handler.EqualHashes;
 import dev.ritsem.broker.server.handler.SteppedLoop;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Replaced;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -136,7 +136,9 @@ class ShareSessionsTest {
   void partitionsWithEqualHashesAreForgottenQuickly() {
     ShareSession session = sessions.open("g", "member", connection);
     List<SharePartitionKey> keys =
-        EqualHashes.topicIds(400_000).stream().map(id -> session.key(id, 0)).toList();
+        LongStream.rangeClosed(1, 400_000)
+            .mapToObj(i -> session.key(new TopicId((i << 32) | i, 1), 0))
+            .toList();
     sessions.add(session, keys.subList(0, ShareSession.PARTITIONS_MAX));
 
     session.removeAll(keys.subList(ShareSession.PARTITIONS_MAX - 1, keys.size()));

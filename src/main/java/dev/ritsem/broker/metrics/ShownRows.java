@@ -1,5 +1,6 @@
 package dev.ritsem.broker.metrics;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,27 +60,28 @@ final class ShownRows<T> {
     // Read before the rows: a change in between is noticed the next time.
     shown.basis = basis;
     Set<List<String>> gone = new HashSet<>(shown.rows.keySet());
-    int rows = 0;
+    List<List<String>> added = new ArrayList<>();
     for (R row : table.rows().all()) {
       if (!table.hasBeans(row)) {
         continue;
       }
       List<String> key = table.rows().key(row);
-      if (table.isTooLong(key)) {
-        continue;
-      }
-      if (rows++ >= rowsMax) {
-        break;
-      }
-      gone.remove(key);
-      if (!shown.rows.containsKey(key)) {
-        shown.rows.put(key, show.show(table, key));
+      if (shown.rows.containsKey(key)) {
+        gone.remove(key);
+      } else if (added.size() < rowsMax && !table.isTooLong(key)) {
+        added.add(key);
       }
     }
     for (List<String> key : gone) {
       T old = shown.rows.remove(key);
       if (old != null) {
         hide.accept(old);
+      }
+    }
+    // Last, so that a new row never takes the place of one that is being monitored.
+    for (List<String> key : added) {
+      if (shown.rows.size() < rowsMax && !shown.rows.containsKey(key)) {
+        shown.rows.put(key, show.show(table, key));
       }
     }
   }

@@ -136,14 +136,34 @@ class JmxMetricsTest {
   }
 
   @Test
+  void atTheLimitNewTopicsDoNotTakeTheBeansOfOthers() {
+    long rowsMax = Runtime.getRuntime().maxMemory() / 20 / 1_000 / 13;
+    List<String> names = new ArrayList<>(List.of("old"));
+    MetricTable<String> topics = topics(names);
+    jmx.sampled(List.of(topics));
+
+    names.addAll(0, names(rowsMax));
+
+    assertThat(shownRows(topics)).isEqualTo(rowsMax);
+    assertThat(server.queryNames(name("d:name=bean0,topic=old,*"), null)).hasSize(1);
+  }
+
+  @Test
   void theBeansOfReplicasAreNotLimitedBecauseTheyAreCharged() {
     long count = Runtime.getRuntime().maxMemory() / 20 / 1_000 / 13 + 10;
 
     assertThat(shownRows(topics(count).withoutBeansOf(row -> false))).isEqualTo(count);
   }
 
+  private static List<String> names(long count) {
+    return LongStream.range(0, count).mapToObj(i -> "topic-" + i).toList();
+  }
+
   private static MetricTable<String> topics(long count) {
-    List<String> names = LongStream.range(0, count).mapToObj(i -> "topic-" + i).toList();
+    return topics(names(count));
+  }
+
+  private static MetricTable<String> topics(List<String> names) {
     MetricTable<String> table =
         new MetricTable<>(List.of("topic"), MetricTable.Rows.searching(() -> names, List::of));
     for (int i = 0; i < 13; i++) {

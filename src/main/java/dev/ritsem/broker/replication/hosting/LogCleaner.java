@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the logs of compacted topics, of leaders and followers: periodically selects the next
- * ones by {@link CleaningTurns}, up to {@code log.cleaner.threads} at once. A {@code LogWorker}
- * runs each.
+ * ones by {@link OverdueShare} and {@link CleaningTurns}, up to {@code log.cleaner.threads} at
+ * once. A {@code LogWorker} runs each.
  *
  * <p>A damaged log is skipped until it is repaired. After a disk error the cleaner retries later.
  */
@@ -111,7 +111,9 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   /** Logs that had an I/O error, the oldest failure first. They must not keep others waiting. */
   private final Set<TopicPartition> failing = new LinkedHashSet<>();
 
-  private final CleaningTurns turns = new CleaningTurns();
+  private final OverdueShare overdueShare = new OverdueShare();
+  private final CleaningTurns overdueTurns = new CleaningTurns();
+  private final CleaningTurns otherTurns = new CleaningTurns();
 
   private boolean scanning;
   private @Nullable CompletableFuture<Done> stopped;
@@ -230,25 +232,38 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return stopIfDone();
   }
 
-  /** Topics in turns, the logs of each by urgency, and the failing logs last. */
+  /** The kind of logs whose time it is, then the other kind, and the failing logs last. */
   private List<Found> inOrder(List<Found> byUrgency) {
-    Map<String, List<Found>> byTopic = new LinkedHashMap<>();
+    List<Found> overdue = new ArrayList<>();
+    List<Found> others = new ArrayList<>();
     Map<TopicPartition, Found> failed = new HashMap<>();
     for (Found found : byUrgency) {
       TopicPartition name = found.partition().id().topicPartition();
       if (failing.contains(name)) {
         failed.put(name, found);
       } else {
-        byTopic.computeIfAbsent(name.topic(), topic -> new ArrayList<>()).add(found);
+        (found.target().overdue() ? overdue : others).add(found);
       }
     }
     failing.retainAll(failed.keySet());
-    return Stream.concat(
-            turns.order(byTopic.keySet(), parts.clock().nanoTime()).stream()
-                .map(byTopic::get)
-                .flatMap(List::stream),
-            failing.stream().map(failed::get))
-        .toList();
+    Stream<Found> healthy =
+        overdueShare.isNext(!overdue.isEmpty(), !others.isEmpty(), parts.clock().nanoTime())
+            ? Stream.concat(inTurns(overdue, overdueTurns), others.stream())
+            : Stream.concat(inTurns(others, otherTurns), overdue.stream());
+    return Stream.concat(healthy, failing.stream().map(failed::get)).toList();
+  }
+
+  /** Topics in turns, and the logs of each by urgency. */
+  private Stream<Found> inTurns(List<Found> byUrgency, CleaningTurns turns) {
+    Map<String, List<Found>> byTopic = new LinkedHashMap<>();
+    for (Found found : byUrgency) {
+      byTopic
+          .computeIfAbsent(found.partition().id().topic(), first -> new ArrayList<>())
+          .add(found);
+    }
+    return turns.order(byTopic.keySet(), parts.clock().nanoTime()).stream()
+        .map(byTopic::get)
+        .flatMap(List::stream);
   }
 
   private void scheduleScan() {

@@ -155,6 +155,29 @@ class LogCleanerTest {
             .apply(overdue(new TopicId(2, 2), "user-a"))
             .apply(overdue(new TopicId(3, 3), "user-b"))
             .apply(created("compact"));
+
+    assertThat(orderAfterALongRun(image, "user-a", "user-b", "topic"))
+        .containsExactly("user-a-0", "topic-0", "user-b-0");
+  }
+
+  @Test
+  void afterALongRunOfAnotherLogAllOverdueOnesGoFirst() {
+    ClusterImage image =
+        cluster()
+            .apply(overdue(new TopicId(2, 2), "user-a"))
+            .apply(overdue(new TopicId(3, 3), "user-b"))
+            .apply(new TopicCreated(topic(new TopicId(4, 4), "other", "compact")))
+            .apply(created("compact"));
+
+    assertThat(orderAfterALongRun(image, "topic", "other", "user-a", "user-b"))
+        .startsWith("topic-0")
+        .endsWith("other-0");
+  }
+
+  /** The logs in the order of their compactions. The others become dirty during the first's. */
+  private List<String> orderAfterALongRun(ClusterImage image, String first, String... others) {
+    // Now every record is older than the lag.
+    clock.advanceMs(2);
     Set<String> begun = new CopyOnWriteArraySet<>();
     CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
     FaultyDisk slow = new FaultyDisk(NioDisk.INSTANCE);
@@ -174,18 +197,18 @@ class LogCleanerTest {
             List.of(home.resolve("data")),
             clock)) {
       try {
-        fill(node.leader("user-a", 0), RECORDS / 4);
+        fill(node.leader(first, 0), RECORDS / 4);
         Patience.await("the long run has begun", () -> !begun.isEmpty());
-        fillUntilDirty(node.leader("user-b", 0));
-        fillUntilDirty(node.leader("topic", 0));
+        for (String other : others) {
+          fillUntilDirty(node.leader(other, 0));
+        }
         clock.advanceMs(2_000);
       } finally {
         mayEnd.complete(true);
       }
-      Patience.await("all have had a turn", () -> begun.size() == 3);
+      Patience.await("all have had a turn", () -> begun.size() == 1 + others.length);
     }
-
-    assertThat(begun).containsExactly("user-a-0", "topic-0", "user-b-0");
+    return List.copyOf(begun);
   }
 
   private static TopicCreated overdue(TopicId id, String name) {

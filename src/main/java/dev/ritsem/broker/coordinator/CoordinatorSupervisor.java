@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +137,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
    * The image for all coordinators. Were it passed to each, each could keep another one. Entities
    * do, until their next step, so it has nothing but the {@link TopicsImage#outline}.
    */
-  private final AtomicReference<ClusterImage> shown = new AtomicReference<>(ClusterImage.EMPTY);
+  private volatile ClusterImage shown = ClusterImage.EMPTY;
 
   private ClusterImage image = ClusterImage.EMPTY;
   private @Nullable CompletableFuture<Done> shutdown;
@@ -184,10 +183,10 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
   }
 
   private void showTopics() {
-    TopicsImage before = TopicsImage.of(shown.get());
+    TopicsImage before = TopicsImage.of(shown);
     TopicsImage outline = TopicsImage.of(image).outline(before);
     if (!areSame(before, outline)) {
-      shown.set(image.withOnly(TopicsImage.PART, outline));
+      shown = image.withOnly(TopicsImage.PART, outline);
       running.values().forEach(one -> one.actor.tell(new PartitionCoordinator.TopicsChanged()));
     }
   }
@@ -257,7 +256,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
                                 (entityCount, recordCount) ->
                                     self.tell(
                                         new PartitionLoaded(partition, entityCount, recordCount)),
-                                shown::get))),
+                                () -> shown))),
                 parts.dispatcher().apply(id));
 
     getContext().watchWith(actor, new CoordinatorStopped(partition));

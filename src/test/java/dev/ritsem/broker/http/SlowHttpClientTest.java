@@ -146,7 +146,7 @@ class SlowHttpClientTest {
     channel.runPendingTasks();
     assertThat(memory.used()).isPositive();
 
-    channel.close();
+    var unused = channel.close();
 
     assertThat(memory.used()).isZero();
   }

@@ -345,7 +345,7 @@ final class PartitionCoordinator<
     }
   }
 
-  /** Nobody is charged for a request that has its response, so it must not stay in the queue. */
+  /** A request that has its response is no longer charged, so it must not stay in the queue. */
   private void dropWhenGivenUp(Request message, Work work) {
     ResponseCallback<?> reply = message.request().reply();
     if (reply != null) {

@@ -53,6 +53,7 @@ final class ValidationReads {
   private static RegistryReply problems(RegistrySession session) {
     ObjectNode problems = JsonNodeFactory.instance.objectNode();
     for (String schema : session.call().parameters().getOrDefault(SCHEMA, List.of())) {
+      session.deadline().check();
       Registered found = registered(session.state(), schema).orElse(null);
       problems
           .putObject(schema)

@@ -3,7 +3,9 @@ package dev.ritsem.broker.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.time.Clock;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,5 +83,22 @@ class CallDeadlineTest {
   @Test
   void searchingTheMetadataOfAllVersionsTimesOut() {
     assertThat(registry.get("/subjects/a/metadata?key=owner&value=ada")).startsWith(TIMED_OUT);
+  }
+
+  @Test
+  void findingTheRecordNamesOfManySchemasTimesOut() {
+    RegistryCall call =
+        ValidationReads.call(
+            ValidationReads.PROBLEMS,
+            Map.of(
+                ValidationReads.TOPIC,
+                "t",
+                ValidationReads.PART,
+                "value",
+                ValidationReads.SUBJECTS,
+                "RECORD"),
+            IntStream.rangeClosed(1, 20).boxed());
+
+    assertThat(registry.answer(ValidationReads.PROBLEMS, call)).startsWith(TIMED_OUT);
   }
 }

@@ -31,7 +31,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,9 +109,17 @@ public final class NodeRegistry {
     return operations.get();
   }
 
+  /**
+   * For whom a call is answered.
+   *
+   * @param user whose permissions apply
+   * @param payer the account in whose turn and share it is answered: a node calls for many users
+   */
+  private record Caller(RequestAccess user, String payer) {}
+
   /** A call on its way to the leader, for a user, until a time. */
   private record Open(
-      RegistryCall call, RegistryOperation operation, RequestAccess user, long untilNanos) {}
+      RegistryCall call, RegistryOperation operation, Caller caller, long untilNanos) {}
 
   /**
    * Answers a call, here or at the leader. Faults are responses, too.
@@ -120,11 +127,16 @@ public final class NodeRegistry {
    * @param user may do less than this node
    */
   public CompletionStage<RegistryReply> answer(RegistryCall call, RequestAccess user) {
+    return answer(call, user, user.account());
+  }
+
+  /** The same in the turn of another account. */
+  CompletionStage<RegistryReply> answer(RegistryCall call, RequestAccess user, String payer) {
     RegistryReply known = recent.find(call, user, acls());
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
-    return answer(call, user, operations());
+    return answer(call, new Caller(user, payer), operations());
   }
 
   /**
@@ -132,17 +144,18 @@ public final class NodeRegistry {
    *
    * @param call of {@link ValidationReads}
    */
-  CompletionStage<RegistryReply> answerBroker(RegistryCall call, RequestAccess client) {
-    return answer(call, client, ValidationReads.ALL);
+  CompletionStage<RegistryReply> answerBroker(
+      RegistryCall call, RequestAccess client, String payer) {
+    return answer(call, new Caller(client, payer), ValidationReads.ALL);
   }
 
   private CompletionStage<RegistryReply> answer(
-      RegistryCall call, RequestAccess user, List<RegistryOperation> possible) {
+      RegistryCall call, Caller caller, List<RegistryOperation> possible) {
     return counted(
         call,
-        user,
+        caller,
         possible,
-        operation -> ask(new Open(call, operation, user, parts.clock().nanoTime() + WAIT_NANOS)));
+        operation -> ask(new Open(call, operation, caller, parts.clock().nanoTime() + WAIT_NANOS)));
   }
 
   /**
@@ -150,17 +163,18 @@ public final class NodeRegistry {
    *
    * @return fails with NOT_COORDINATOR if this node does not lead the topic
    */
-  CompletionStage<RegistryReply> answerHere(RegistryCall call, RequestAccess user) {
+  CompletionStage<RegistryReply> answerHere(RegistryCall call, RequestAccess user, String payer) {
+    Caller caller = new Caller(user, payer);
     return counted(
         call,
-        user,
+        caller,
         Stream.of(operations(), ValidationReads.ALL).flatMap(List::stream).toList(),
-        operation -> answerHere(call, operation, user));
+        operation -> answerHere(call, operation, caller));
   }
 
   private CompletionStage<RegistryReply> counted(
       RegistryCall call,
-      RequestAccess user,
+      Caller caller,
       List<RegistryOperation> possible,
       Function<RegistryOperation, CompletionStage<RegistryReply>> answer) {
     RegistryOperation operation =
@@ -173,7 +187,7 @@ public final class NodeRegistry {
           RegistryReply.of(
               RegistryException.badRequest("Unknown operation '%s'.".formatted(call.operation()))));
     }
-    Object owner = ownerOf(user);
+    String owner = caller.payer();
     if (!calls.begin(owner, call)) {
       return CompletableFuture.completedFuture(RegistryReply.of(RegistryException.busy()));
     }
@@ -206,7 +220,7 @@ public final class NodeRegistry {
           CompletableFuture.completedFuture(RegistryState.EMPTY),
           open.call(),
           open.operation(),
-          open.user());
+          open.caller());
     }
     return parts
         .locator()
@@ -214,7 +228,7 @@ public final class NodeRegistry {
         .thenCompose(
             leader ->
                 leader.id().equals(parts.self())
-                    ? answerHere(open.call(), open.operation(), open.user())
+                    ? answerHere(open.call(), open.operation(), open.caller())
                     : forward(leader.id(), open))
         .handle((reply, failure) -> reply == null ? retry(open, failure) : done(reply))
         .thenCompose(reply -> reply);
@@ -226,19 +240,20 @@ public final class NodeRegistry {
 
   private CompletionStage<RegistryReply> forward(BrokerId leader, Open open) {
     Object acls = acls();
-    Object owner = ownerOf(open.user());
+    String owner = open.caller().payer();
+    RequestAccess user = open.caller().user();
     return forwarded
-        .acquireWhenFree(owner, FORWARDED_OF_USER_MAX, workers(open.user()))
+        .acquireWhenFree(owner, FORWARDED_OF_USER_MAX, workers(open.caller()))
         .thenCompose(
             acquired ->
                 parts
                     .brokers()
-                    .send(leader, ApiKeys.ENVELOPE, RegistryEnvelope.of(open.call(), open.user())))
+                    .send(leader, ApiKeys.ENVELOPE, RegistryEnvelope.of(open.call(), user, owner)))
         .whenComplete((response, failure) -> forwarded.release(owner, 1))
         .thenApply(
             response -> {
               RegistryReply reply = RegistryReply.from((EnvelopeResponseData) response);
-              recent.add(open.call(), open.user(), acls, reply);
+              recent.add(open.call(), user, acls, reply);
               return reply;
             });
   }
@@ -279,12 +294,12 @@ public final class NodeRegistry {
   }
 
   private CompletionStage<RegistryReply> answerHere(
-      RegistryCall call, RegistryOperation operation, RequestAccess user) {
-    Object owner = ownerOf(user);
+      RegistryCall call, RegistryOperation operation, Caller caller) {
+    String owner = caller.payer();
     return inWork
-        .acquireWhenFree(owner, IN_WORK_OF_USER_MAX, workers(user))
+        .acquireWhenFree(owner, IN_WORK_OF_USER_MAX, workers(caller))
         .thenCompose(
-            acquired -> answerOnWorker(decide(RegistryDecision::of, true), call, operation, user))
+            acquired -> answerOnWorker(decide(RegistryDecision::of, true), call, operation, caller))
         .whenComplete((reply, failure) -> inWork.release(owner, 1));
   }
 
@@ -292,17 +307,18 @@ public final class NodeRegistry {
       CompletionStage<RegistryState> state,
       RegistryCall call,
       RegistryOperation operation,
-      RequestAccess user) {
+      Caller caller) {
     // One stage: a second would run on the calling event loop if the first had already completed.
     return state.thenComposeAsync(
-        loaded -> operation.answer().apply(session(call, operation, user, loaded)), workers(user));
+        loaded -> operation.answer().apply(session(call, operation, caller, loaded)),
+        workers(caller));
   }
 
   private RegistrySession session(
-      RegistryCall call, RegistryOperation operation, RequestAccess user, RegistryState state) {
+      RegistryCall call, RegistryOperation operation, Caller caller, RegistryState state) {
     return new RegistrySession(
         call,
-        new SubjectPermissions(user),
+        new SubjectPermissions(caller.user()),
         state,
         new RegistryWriter() {
           @Override
@@ -311,20 +327,14 @@ public final class NodeRegistry {
             return NodeRegistry.this.decide(decide, operation.isRepeatable());
           }
         },
-        workers(user),
+        workers(caller),
         parts.sizeMax(),
         new CallDeadline(parts.clock()));
   }
 
   /** Users take turns, so that one with large schemas does not delay the others. */
-  private Executor workers(RequestAccess user) {
-    return threads.of(ownerOf(user));
-  }
-
-  /** The user, or the address of clients without a login. */
-  private static Object ownerOf(RequestAccess user) {
-    KafkaPrincipal principal = user.request().principal();
-    return principal.equals(KafkaPrincipal.ANONYMOUS) ? user.request().clientAddress() : principal;
+  private Executor workers(Caller caller) {
+    return threads.of(caller.payer());
   }
 
   /**

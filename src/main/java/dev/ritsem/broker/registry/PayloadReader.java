@@ -115,7 +115,7 @@ final class PayloadReader {
       length =
           length.thenCompose(
               before ->
-                  find(schema, client, place)
+                  find(schema, client, owner, place)
                       .thenApply(known -> hold(parsed, schema, known, before)));
     }
     return length
@@ -139,13 +139,16 @@ final class PayloadReader {
     return before + known.length();
   }
 
-  private CompletionStage<Known> find(NamedSchema schema, RequestAccess client, Executor place) {
+  private CompletionStage<Known> find(
+      NamedSchema schema, RequestAccess client, String owner, Executor place) {
     Known known = schemas.find(schema);
     return known != null
         ? CompletableFuture.completedFuture(known)
         : registry
             .answerBroker(
-                ValidationReads.call(ValidationReads.CONTENT, Map.of(), Stream.of(schema)), client)
+                ValidationReads.call(ValidationReads.CONTENT, Map.of(), Stream.of(schema)),
+                client,
+                owner)
             .thenApplyAsync(reply -> parse(schema, RemoteRegistry.read(reply)), place);
   }
 

@@ -58,7 +58,8 @@ public final class RegisteredSchemas implements TopicSchemas {
   }
 
   @Override
-  public @Nullable String problem(Payloads payloads, NamedSchema schema, RequestAccess client) {
+  public @Nullable String problem(
+      Payloads payloads, NamedSchema schema, RequestAccess client, String payer) {
     Use use = new Use(payloads, schema);
     Long sinceNanos = known.get(use);
     if (sinceNanos == null) {
@@ -66,14 +67,14 @@ public final class RegisteredSchemas implements TopicSchemas {
     }
     long now = clock.nanoTime();
     if (now - sinceNanos > FRESH_NANOS && known.replace(use, sinceNanos, now)) {
-      var unused = find(payloads, Set.of(schema), client);
+      var unused = find(payloads, Set.of(schema), client, payer);
     }
     return "";
   }
 
   @Override
   public CompletionStage<Map<NamedSchema, String>> find(
-      Payloads payloads, Set<NamedSchema> schemas, RequestAccess client) {
+      Payloads payloads, Set<NamedSchema> schemas, RequestAccess client, String payer) {
     return registry
         .answerBroker(
             ValidationReads.call(
@@ -86,7 +87,8 @@ public final class RegisteredSchemas implements TopicSchemas {
                     ValidationReads.SUBJECTS,
                     payloads.subjects().name()),
                 schemas.stream()),
-            client)
+            client,
+            payer)
         .thenApply(reply -> keep(payloads, schemas, RemoteRegistry.read(reply)));
   }
 

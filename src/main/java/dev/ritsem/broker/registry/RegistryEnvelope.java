@@ -6,6 +6,8 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.forwarding.EnvelopeUser;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.routing.PayerTag;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
@@ -16,9 +18,6 @@ import org.apache.kafka.common.message.EnvelopeRequestData;
  * request with its user. Without a user, it is the client's own request.
  */
 public final class RegistryEnvelope {
-  /** A schema of 1 MB, all of whose characters are escaped, and its names. */
-  private static final int CALL_BYTES_MAX = 2_500_000;
-
   private static final JsonMapper JSON = JsonFragment.mapper(RegistryCall.TOKENS_MAX);
 
   private RegistryEnvelope() {}
@@ -35,9 +34,11 @@ public final class RegistryEnvelope {
     }
   }
 
-  /** The request of a broker for a user. */
-  public static EnvelopeRequestData of(RegistryCall call, RequestAccess user) {
-    return EnvelopeUser.of(user).addTo(of(call));
+  /** The request of a broker for a user, in the turn of an account. */
+  public static EnvelopeRequestData of(RegistryCall call, RequestAccess user, String payer) {
+    EnvelopeRequestData request = EnvelopeUser.of(user).addTo(of(call));
+    PayerTag.add(request, payer);
+    return request;
   }
 
   /**
@@ -47,11 +48,13 @@ public final class RegistryEnvelope {
    */
   static RegistryCall call(EnvelopeRequestData request) {
     ByteBuffer data = request.requestData();
-    if (data.remaining() > CALL_BYTES_MAX) {
+    if (data.remaining() > RemoteRegistry.CALL_BYTES_MAX) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
           String.format(
-              Locale.ROOT, "A schema registry request must not exceed %,d bytes.", CALL_BYTES_MAX));
+              Locale.ROOT,
+              "A schema registry request must not exceed %,d bytes.",
+              RemoteRegistry.CALL_BYTES_MAX));
     }
     byte[] bytes = new byte[data.remaining()];
     data.duplicate().get(bytes);

@@ -10,6 +10,7 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.forwarding.EnvelopeUser;
 import dev.ritsem.wire.registryclient.RegistryReply;
+import dev.ritsem.wire.routing.PayerTag;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -30,10 +31,12 @@ public final class RegistryEnvelopeHandler implements RequestHandler<EnvelopeReq
   public void handle(EnvelopeRequestData request, RequestContext context, Reply reply) {
     RegistryCall call = RegistryEnvelope.call(request);
     RequestAccess user = EnvelopeUser.access(request, context.access());
+    String payer =
+        PayerTag.in(request).isPresent() ? context.payerOf(request, reply) : user.account();
 
     boolean isPassedOn = request.requestPrincipal() != null;
     CompletionStage<RegistryReply> answer =
-        isPassedOn ? registry.answerHere(call, user) : registry.answer(call, user);
+        isPassedOn ? registry.answerHere(call, user, payer) : registry.answer(call, user, payer);
     Callbacks.onComplete(answer, (answered, failure) -> reply.send(response(answered, failure)));
   }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,7 @@ final class KnownSchemas {
     }
   }
 
-  private final Source source;
+  private final Function<String, Source> sources;
   private final SchemaCache<Integer, Schema> schemas;
   private final FairExecutor reading;
   private final Duration wait;
@@ -94,11 +95,17 @@ final class KnownSchemas {
   private final Map<String, Backlog> backlogs = new HashMap<>();
 
   /**
+   * @param sources by the account that pays for the reads
    * @param bytesMax of the cache
    * @param wait how long readers wait for schemas that they see for the first time
    */
-  KnownSchemas(Source source, long bytesMax, Executor reading, Duration wait, Clock clock) {
-    this.source = source;
+  KnownSchemas(
+      Function<String, Source> sources,
+      long bytesMax,
+      Executor reading,
+      Duration wait,
+      Clock clock) {
+    this.sources = sources;
     this.schemas = new SchemaCache<>(bytesMax);
     this.reading = FairExecutor.inOrder(reading, THREADS);
     this.wait = wait;
@@ -158,7 +165,7 @@ final class KnownSchemas {
       return readForAnother;
     }
     try {
-      SchemaLookup.Parsed read = source.read(id);
+      SchemaLookup.Parsed read = sources.apply(backlog.account).read(id);
       return new Schema(read.schema(), "", 0, read.length(), false, null);
     } catch (FileNotFoundException e) {
       return failed(reason(e), false, null);
@@ -166,7 +173,7 @@ final class KnownSchemas {
       HeapExhaustion.report(e);
       return failed("the schema cannot be used: " + reason(e), false, null);
     } catch (IOException | InterruptedException e) {
-      return failed(reason(e), true, null);
+      return failed(reason(e), true, backlog.account);
     }
   }
 
@@ -177,7 +184,8 @@ final class KnownSchemas {
 
   /**
    * Keeps what was read. If the registry is unavailable, the account's other schemas would wait for
-   * the same. They fail only for that account, because its schema may be the cause.
+   * the same. All fail only for that account, because its schema or its other calls may be the
+   * cause.
    */
   private void finish(Backlog backlog, int id, Schema schema) {
     List<CompletableFuture<Void>> done = new ArrayList<>();
@@ -185,8 +193,7 @@ final class KnownSchemas {
       keep(id, schema);
       done.add(Objects.requireNonNull(backlog.wanted.remove(id)));
       if (schema.isUnavailable()) {
-        Schema skipped = failed(schema.problem(), true, backlog.account);
-        backlog.wanted.keySet().forEach(other -> keep(other, skipped));
+        backlog.wanted.keySet().forEach(other -> keep(other, schema));
         done.addAll(backlog.wanted.values());
         backlog.wanted.clear();
       }

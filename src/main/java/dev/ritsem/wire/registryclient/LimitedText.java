@@ -6,7 +6,7 @@ import java.nio.CharBuffer;
 import java.util.Locale;
 import org.apache.kafka.common.utils.Utils;
 
-/** The text of a decoded value, which fails when its size in UTF-8 exceeds a limit. */
+/** A JSON text that fails when its size in UTF-8 exceeds a limit. */
 final class LimitedText extends Writer {
   /** The text has reached its limit. */
   static final class TooLongException extends IOException {

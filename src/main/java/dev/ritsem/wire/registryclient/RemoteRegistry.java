@@ -7,11 +7,14 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -22,9 +25,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Thread-safe; does not block.
  */
 public final class RemoteRegistry {
+  /** A schema of 1 MB, all of whose characters are escaped, and its names. */
+  public static final int CALL_BYTES_MAX = 2_500_000;
+
   private static final int ERRORS = 400;
 
-  /** Made with the first response. */
+  /** Made with the first call. */
   private static final class Json {
     private static final JsonMapper MAPPER = UntrustedJson.mapper().build();
 
@@ -42,6 +48,13 @@ public final class RemoteRegistry {
     this.any = any;
   }
 
+  /** The same for a node that calls in the turn of an account; an empty one is its own. */
+  RemoteRegistry paidBy(String account) {
+    return account.isEmpty()
+        ? this
+        : new RemoteRegistry(PayerTag.on(ApiKeys.ENVELOPE, brokers, () -> account), any);
+  }
+
   /**
    * Calls an operation.
    *
@@ -57,16 +70,31 @@ public final class RemoteRegistry {
     values.forEach(call.putObject("values")::put);
     ObjectNode query = call.putObject("parameters");
     parameters.forEach((name, value) -> query.putArray(name).add(value));
-    call.put("body", body.isNull() ? "" : body.toString());
+    byte[] json;
+    try {
+      call.put("body", body.isNull() ? "" : text(body));
+      json = text(call).getBytes(StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(
+          RegistryException.badRequest(
+              "The request cannot be sent: %s.".formatted(e.getMessage())));
+    }
     return brokers
         .send(
             any,
             ApiKeys.ENVELOPE,
             new EnvelopeRequestData()
-                .setRequestData(StandardCharsets.UTF_8.encode(call.toString()))
+                .setRequestData(ByteBuffer.wrap(json))
                 .setRequestPrincipal(null)
                 .setClientHostAddress(new byte[0]))
         .thenApply(response -> read(RegistryReply.from((EnvelopeResponseData) response)));
+  }
+
+  /** Stops where the registry would refuse the call: escaping can make a text six times as long. */
+  private static String text(JsonNode json) throws IOException {
+    LimitedText text = new LimitedText(CALL_BYTES_MAX);
+    Json.MAPPER.writeValue(text, json);
+    return text.toString();
   }
 
   /**

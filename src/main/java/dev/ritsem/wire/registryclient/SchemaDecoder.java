@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -108,10 +109,14 @@ public final class SchemaDecoder {
   }
 
   private static SchemaDecoder of(
-      SchemaLookup registry, boolean certain, Duration wait, long cacheBytes, Clock clock) {
+      Function<String, SchemaLookup> registries,
+      boolean certain,
+      Duration wait,
+      long cacheBytes,
+      Clock clock) {
     return new SchemaDecoder(
         new KnownSchemas(
-            registry::read,
+            account -> registries.apply(account)::read,
             cacheBytes,
             IdleThreads.of("ritsem-schemas", KnownSchemas.THREADS),
             wait,
@@ -141,7 +146,8 @@ public final class SchemaDecoder {
       return Optional.empty();
     }
     try {
-      return Optional.of(of(new RegistryClient(properties), true, wait, cacheBytes, clock));
+      SchemaLookup registry = new RegistryClient(properties);
+      return Optional.of(of(account -> registry, true, wait, cacheBytes, clock));
     } catch (KafkaException e) {
       throw new SettingsException(
           "Invalid TLS settings for the schema registry: " + e.getMessage(), e);
@@ -155,7 +161,8 @@ public final class SchemaDecoder {
    */
   public static SchemaDecoder of(
       RemoteRegistry registry, Duration wait, long cacheBytes, Clock clock) {
-    return of(new ClusterLookup(registry), false, wait, cacheBytes, clock);
+    return of(
+        account -> new ClusterLookup(registry.paidBy(account)), false, wait, cacheBytes, clock);
   }
 
   /**

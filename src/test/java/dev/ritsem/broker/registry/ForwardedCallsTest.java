@@ -113,11 +113,14 @@ class ForwardedCallsTest {
 
     List<CompletionStage<RegistryReply>> calls = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      calls.add(registry.answerHere(SUBJECTS, ada));
+      calls.add(registry.answerHere(SUBJECTS, ada, "ada"));
     }
     assertThat(asked).hasSize(4);
-    calls.add(registry.answerHere(SUBJECTS, new RequestAccess(new SomeRequest("bob"), null)));
+    calls.add(
+        registry.answerHere(SUBJECTS, new RequestAccess(new SomeRequest("bob"), null), "bob"));
     assertThat(asked).hasSize(5);
+    calls.add(registry.answerHere(SUBJECTS, ada, "another payer"));
+    assertThat(asked).hasSize(6);
 
     for (int i = 0; i < calls.size(); i++) {
       int next = i;
@@ -136,6 +139,6 @@ class ForwardedCallsTest {
 
     assertThat(answer(registry, content)).contains("Unknown operation");
     assertThat(leader.asked).isEmpty();
-    assertThat(text(registry.answerBroker(content, ada))).isEqualTo("answer 1");
+    assertThat(text(registry.answerBroker(content, ada, "ada"))).isEqualTo("answer 1");
   }
 }

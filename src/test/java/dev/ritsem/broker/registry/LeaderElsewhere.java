@@ -21,6 +21,7 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
@@ -43,6 +45,9 @@ final class LeaderElsewhere {
 
   /** What the leader was asked. */
   final List<String> asked = new ArrayList<>();
+
+  /** The payer that each question named. */
+  final List<String> payers = new CopyOnWriteArrayList<>();
 
   /** How often the connection to the leader breaks. */
   int failures;
@@ -73,6 +78,7 @@ final class LeaderElsewhere {
         (broker, api, request, version) -> {
           assertThat(broker).isEqualTo(LEADER);
           asked.add(RegistryEnvelope.call((EnvelopeRequestData) request).operation());
+          payers.add(PayerTag.in(request).orElse(""));
           if (held != null) {
             held.add(new CompletableFuture<>());
             return held.get(held.size() - 1);

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,16 +47,16 @@ class RegisteredSchemasTest {
     Payloads rides = new Payloads("rides", false, Subjects.TOPIC);
     NamedSchema ride = new NamedSchema(7, null);
     leader.reply = number -> "{\"7\":{\"problem\":\"\"}}";
-    assertThat(schemas.problem(rides, ride, ada)).as("has to be looked up").isNull();
-    schemas.find(rides, Set.of(ride), ada).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    assertThat(schemas.problem(rides, ride, ada, "ada")).as("has to be looked up").isNull();
+    schemas.find(rides, Set.of(ride), ada, "ada").toCompletableFuture().get(60, TimeUnit.SECONDS);
     leader.clock.advanceMs(59_000);
-    assertThat(schemas.problem(rides, ride, ada)).isEmpty();
+    assertThat(schemas.problem(rides, ride, ada, "ada")).isEmpty();
     assertThat(leader.asked).hasSize(1);
 
     leader.fence();
     leader.clock.advanceMs(3_000);
-    assertThat(schemas.problem(rides, ride, ada)).isEmpty();
-    assertThat(schemas.problem(rides, ride, ada)).as("without the registry, too").isEmpty();
+    assertThat(schemas.problem(rides, ride, ada, "ada")).isEmpty();
+    assertThat(schemas.problem(rides, ride, ada, "ada")).as("without the registry, too").isEmpty();
   }
 
   @Test
@@ -65,11 +66,11 @@ class RegisteredSchemasTest {
     NamedSchema ride = new NamedSchema(7, null);
     leader.reply =
         number -> "{\"7\":{\"problem\":\"%s\"}}".formatted(number == 1 ? "" : "it was deleted");
-    schemas.find(rides, Set.of(ride), ada).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    schemas.find(rides, Set.of(ride), ada, "ada").toCompletableFuture().get(60, TimeUnit.SECONDS);
     leader.clock.advanceMs(61_000);
 
-    assertThat(schemas.problem(rides, ride, ada)).as("the question is on its way").isEmpty();
-    awaitAsserted(() -> assertThat(schemas.problem(rides, ride, ada)).isNull());
+    assertThat(schemas.problem(rides, ride, ada, "ada")).as("the question is on its way").isEmpty();
+    awaitAsserted(() -> assertThat(schemas.problem(rides, ride, ada, "ada")).isNull());
   }
 
   /** Each look at the clock takes a second. */
@@ -141,10 +142,10 @@ class RegisteredSchemasTest {
         .contains("neither 0 nor 1");
 
     leader.reply = number -> "{\"1\":{\"problem\":\"\",\"guid\":\"first\"}}";
-    get(schemas.find(rides, used, ada));
+    get(schemas.find(rides, used, ada, "ada"));
     assertThat(get(schemas.read(batch(1), null, used, ada, "ada"))).isNotEmpty();
     leader.reply = number -> "{\"1\":{\"problem\":\"\",\"guid\":\"second\"}}";
-    get(schemas.find(rides, used, ada));
+    get(schemas.find(rides, used, ada, "ada"));
     leader.reply = number -> avro("second", "int");
     assertThat(get(schemas.read(batch(1), null, used, ada, "ada"))).isEmpty();
   }
@@ -223,5 +224,21 @@ class RegisteredSchemasTest {
         return nanos.getAsLong();
       }
     };
+  }
+
+  /** A node writes the records of all its HTTP users as itself. */
+  @Test
+  void lookupsWaitOnlyForThoseOfTheSamePayer() {
+    RegisteredSchemas schemas = new RegisteredSchemas(leader.registry(), leader.clock, 1_000_000);
+    RequestAccess node = new RequestAccess(new SomeRequest("node"), null);
+    Payloads rides = new Payloads("rides", false, Subjects.RECORD);
+    leader.held = new CopyOnWriteArrayList<>();
+    for (int i = 0; i < 64; i++) {
+      var unused = schemas.find(rides, Set.copyOf(FIRST), node, "eve");
+    }
+
+    var unused = schemas.read(batch(1), null, Set.copyOf(FIRST), node, "bob");
+
+    assertThat(leader.payers).containsExactly("eve", "eve", "bob");
   }
 }

@@ -33,7 +33,7 @@ class RegistryEnvelopeTest {
 
   @Test
   void aCallArrivesWithItsUser() {
-    EnvelopeRequestData request = RegistryEnvelope.of(CALL, ada);
+    EnvelopeRequestData request = RegistryEnvelope.of(CALL, ada, "ada");
 
     RequestAccess user =
         EnvelopeUser.access(request, new RequestAccess(new SomeRequest("broker"), BROKERS));
@@ -49,7 +49,7 @@ class RegistryEnvelopeTest {
     RequestAccess eve =
         new RequestAccess(new SomeRequest("eve"), new AllowedOperations("READ orders"));
 
-    assertThatThrownBy(() -> EnvelopeUser.access(RegistryEnvelope.of(CALL, ada), eve))
+    assertThatThrownBy(() -> EnvelopeUser.access(RegistryEnvelope.of(CALL, ada, "ada"), eve))
         .isInstanceOfSatisfying(
             WireException.class,
             refusal ->

@@ -132,7 +132,7 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
   private static String userOf(ApiKeys api, ApiMessage request) {
     if (request instanceof EnvelopeRequestData envelope) {
       EnvelopeUser user = EnvelopeUser.namedIn(envelope);
-      return user == null ? PayerTag.in(request).orElse("") : user.account();
+      return PayerTag.in(request).orElse(user == null ? "" : user.account());
     }
     return api == ApiKeys.PRODUCE || api == ApiKeys.LIST_OFFSETS
         ? PayerTag.in(request).orElse("")

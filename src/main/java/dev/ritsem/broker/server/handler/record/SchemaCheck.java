@@ -138,7 +138,7 @@ final class SchemaCheck {
     @Override
     public @Nullable String problem(NamedSchema schema) {
       String known = found.get(schema);
-      String problem = known == null ? schemas.problem(payloads, schema, client) : known;
+      String problem = known == null ? schemas.problem(payloads, schema, client, payer) : known;
       if (used != null && problem != null && problem.isEmpty()) {
         used.add(schema);
       }
@@ -198,7 +198,7 @@ final class SchemaCheck {
     return side == null || unknown.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : schemas
-            .find(side.payloads, unknown, client)
+            .find(side.payloads, unknown, client, payer)
             .handle(
                 (problems, failure) -> {
                   if (problems == null) {

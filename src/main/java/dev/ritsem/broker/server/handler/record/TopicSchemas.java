@@ -32,17 +32,20 @@ public interface TopicSchemas {
    * What is wrong with a schema; empty if it may be used; null if it has to be looked up.
    *
    * @param client whose records have it
+   * @param payer in whose turn it is looked up again
    */
-  @Nullable String problem(Payloads payloads, NamedSchema schema, RequestAccess client);
+  @Nullable String problem(
+      Payloads payloads, NamedSchema schema, RequestAccess client, String payer);
 
   /**
    * Looks schemas up.
    *
    * @param client whose records have them
+   * @param payer in whose turn they are looked up
    * @return what is wrong with each; fails if the registry does not respond in time
    */
   CompletionStage<Map<NamedSchema, String>> find(
-      Payloads payloads, Set<NamedSchema> schemas, RequestAccess client);
+      Payloads payloads, Set<NamedSchema> schemas, RequestAccess client, String payer);
 
   /**
    * Reads the data of all records with their schemas.

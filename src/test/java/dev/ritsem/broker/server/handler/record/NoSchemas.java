@@ -15,13 +15,14 @@ enum NoSchemas implements TopicSchemas {
   INSTANCE;
 
   @Override
-  public @Nullable String problem(Payloads payloads, NamedSchema schema, RequestAccess client) {
+  public @Nullable String problem(
+      Payloads payloads, NamedSchema schema, RequestAccess client, String payer) {
     throw new AssertionError("no topic demands schemas");
   }
 
   @Override
   public CompletionStage<Map<NamedSchema, String>> find(
-      Payloads payloads, Set<NamedSchema> schemas, RequestAccess client) {
+      Payloads payloads, Set<NamedSchema> schemas, RequestAccess client, String payer) {
     throw new AssertionError("no topic demands schemas");
   }
 

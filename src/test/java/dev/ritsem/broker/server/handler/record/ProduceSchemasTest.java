@@ -296,7 +296,8 @@ class ProduceSchemasTest {
     }
 
     @Override
-    public @Nullable String problem(Payloads payloads, NamedSchema schema, RequestAccess client) {
+    public @Nullable String problem(
+        Payloads payloads, NamedSchema schema, RequestAccess client, String payer) {
       assertThat(payloads.topic()).isEqualTo("t");
       assertThat(payloads.areKeys()).isFalse();
       return schema.id() == 1 ? "" : null;
@@ -304,7 +305,8 @@ class ProduceSchemasTest {
 
     @Override
     public CompletionStage<Map<NamedSchema, String>> find(
-        Payloads payloads, Set<NamedSchema> schemas, RequestAccess client) {
+        Payloads payloads, Set<NamedSchema> schemas, RequestAccess client, String payer) {
+      assertThat(payer).isEqualTo("User:ada");
       questions.add(new CompletableFuture<>());
       asked.add(schemas);
       return questions.getLast();

@@ -18,7 +18,6 @@ import dev.ritsem.broker.log.segment.SegmentLookup;
 import dev.ritsem.broker.log.segment.SegmentTail;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ final class SegmentChain {
   private final Path directory;
   private final RecentFiles recentFiles;
   private final DeletedSegments deleted = new DeletedSegments();
-  private List<Segment> segments;
+  private SegmentList segments;
 
   /** Null while the log is idle. */
   private @Nullable DiskFile activeFile;
@@ -53,7 +52,7 @@ final class SegmentChain {
     this.disk = disk;
     this.directory = directory;
     this.recentFiles = recentFiles;
-    this.segments = List.copyOf(segments);
+    this.segments = SegmentList.copyOf(segments);
     this.activeFile = activeFile;
     this.indexChecksums = indexChecksums;
     countClosed();
@@ -67,9 +66,9 @@ final class SegmentChain {
   }
 
   /** Takes a list in which one segment is new. */
-  private void setSegments(List<Segment> changed, Segment added) {
+  private void setSegments(SegmentList changed, Segment added) {
     added.reportTo(healthListener);
-    segments = List.copyOf(changed);
+    segments = changed;
   }
 
   List<Segment> list() {
@@ -166,10 +165,8 @@ final class SegmentChain {
     Segment next = Segment.create(disk, directory, baseOffset, nowMs);
     DiskFile nextFile = openNew(next);
     endAppends();
-    List<Segment> withNext = new ArrayList<>(segments);
-    withNext.add(next);
     old.health().seal();
-    setSegments(withNext, next);
+    setSegments(segments.plus(next), next);
     activeFile = nextFile;
     countClosed();
     old.unloadIndexes();
@@ -229,9 +226,7 @@ final class SegmentChain {
             kept.health().damage().stream().filter(one -> one.position() < position).toList());
     kept.health().removed();
     kept.file().cutAt(position, reopened.file());
-    List<Segment> left = new ArrayList<>(segments.subList(0, index));
-    left.add(reopened);
-    setSegments(left, reopened);
+    setSegments(segments.replacing(index, segments.size(), reopened), reopened);
     DiskFile reopenedFile = reopened.openForAppends();
     activeFile = reopenedFile;
     countClosed();
@@ -270,7 +265,7 @@ final class SegmentChain {
     remove(segments, aside, config, nowMs);
     Segment only = Segment.create(disk, directory, offset, nowMs);
     activeFile = only.openForAppends();
-    setSegments(List.of(only), only);
+    setSegments(SegmentList.copyOf(List.of(only)), only);
     countClosed();
   }
 
@@ -293,11 +288,8 @@ final class SegmentChain {
     markDeleted(sources, config, nowMs);
     cleaned.rename("");
     Removal.delete(disk, endMark);
-    List<Segment> changed = new ArrayList<>(segments.subList(0, at));
-    changed.add(cleaned);
-    changed.addAll(segments.subList(at + sources.size(), segments.size()));
     cleaned.health().seal();
-    setSegments(changed, cleaned);
+    setSegments(segments.replacing(at, at + sources.size(), cleaned), cleaned);
     countClosed();
     writeIndexChecksums();
   }
@@ -305,7 +297,7 @@ final class SegmentChain {
   /** Removes the oldest segments; their files stay until {@link #markDeleted}. */
   List<Segment> takeFirst(int count) {
     List<Segment> taken = segments.subList(0, count);
-    segments = List.copyOf(segments.subList(count, segments.size()));
+    segments = segments.from(count);
     countClosed();
     if (taken.stream()
         .map(Segment::health)

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.log.disk.CheckpointFile;
 import dev.ritsem.broker.log.segment.IndexChecksums;
+import dev.ritsem.broker.log.segment.Segment;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +51,21 @@ class ManyTinySegmentsTest extends LogFixture {
     killAndReopen();
 
     assertThat(values(0)).hasSize(records);
+  }
+
+  /** Waiting requests keep their views, so a copy for each roll would fill the heap. */
+  @Test
+  void viewsShareTheirSegmentLists() throws Exception {
+    SegmentList before = (SegmentList) log.published().segments();
+    List<Segment> copy = List.copyOf(before);
+    Segment last = before.get(SEGMENTS);
+
+    assertThat(Allocations.bytesOf(() -> before.plus(last))).isLessThan(2 * SEGMENTS);
+    assertThat(Allocations.bytesOf(() -> before.from(1))).isLessThan(2 * SEGMENTS);
+    assertThat(before.replacing(3, 100, last))
+        .hasSize(copy.size() - 96)
+        .containsSequence(copy.get(2), last, copy.get(100));
+    assertThat(before).isEqualTo(copy);
   }
 
   private void addSegmentWithoutChecksums() throws IOException {

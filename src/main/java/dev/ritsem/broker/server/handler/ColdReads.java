@@ -53,7 +53,8 @@ public final class ColdReads {
   private Set<Partition> leftOut = Set.of();
   private volatile boolean isAbandoned;
 
-  private record ColdRead(Partition partition, LogView log, long offset, int maxBytes) {}
+  /** Holds no view of the log: an old one would keep its segments on the heap. */
+  private record ColdRead(Partition partition, long offset, int maxBytes) {}
 
   public ColdReads(FairExecutor readers, Connection connection, Clock clock) {
     this.readers = readers;
@@ -76,7 +77,7 @@ public final class ColdReads {
     if (offset >= view.logStartOffset() && offset < view.localLogStartOffset()) {
       downloads.add(view.remote().fetch(offset, bytes).toCompletableFuture());
     } else if (view.mayBlock(offset)) {
-      wanted.add(new ColdRead(partition, view, offset, bytes));
+      wanted.add(new ColdRead(partition, offset, bytes));
     }
   }
 
@@ -163,9 +164,10 @@ public final class ColdReads {
 
   private static void readAhead(ColdRead read) {
     try {
+      LogView view = read.partition().view().log();
       // Another request may have read the same records meanwhile.
-      if (read.log().mayBlock(read.offset())) {
-        read.log().readAhead(read.offset(), read.maxBytes());
+      if (view != null && view.mayBlock(read.offset())) {
+        view.readAhead(read.offset(), read.maxBytes());
       }
     } catch (RuntimeException e) {
       // The read that follows fails the same way and responds with the error.

@@ -141,6 +141,18 @@ class ColdReadsTest {
   }
 
   @Test
+  void aWaitingReadKeepsNoViewOfTheLog() {
+    Partition[] current = {partition(true, () -> done.add("old view"))};
+    reads.addIfCold(proxy(Partition.class, name -> current[0].view()), 5, 100);
+    reads.then(() -> {});
+
+    current[0] = partition(true, () -> done.add("new view"));
+    runAll();
+
+    assertThat(done).containsExactly("new view");
+  }
+
+  @Test
   void aDiskErrorDoesNotPreventTheRead() {
     reads.addIfCold(
         partition(

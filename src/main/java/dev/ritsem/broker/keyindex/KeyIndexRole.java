@@ -70,6 +70,9 @@ final class KeyIndexRole implements RoleExtension {
   public void proceed() {
     if (leader != null) {
       leader.proceed();
+      if (leader.canDecide()) {
+        context.wake().run();
+      }
       if (leader.hasQueuedAppends()) {
         context.wakeAfter().accept(TIMEOUT_CHECK);
       }

@@ -43,6 +43,9 @@ final class KeyedLeader {
   /** Bounds both the records that wait here and the uncommitted ones. */
   static final int PENDING_RECORDS_MAX = 4 * KeySequences.BATCH_RECORDS_MAX;
 
+  /** An append may roll a segment, and the owner's thread serves others too. */
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
   private final Log log;
   private final LeaderRole leader;
   private final KeyIndexTasks tasks;
@@ -156,23 +159,28 @@ final class KeyedLeader {
   }
 
   /** Whether the first queued append waits for nothing. */
-  private boolean canDecide() {
+  boolean canDecide() {
     return lookup == null
         && !queue.isEmpty()
         && log.highWatermark() >= Math.max(awaitedOffset, leader.epochStart())
         && uncommittedRecords() < PENDING_RECORDS_MAX;
   }
 
-  /** Decides the queued appends as far as possible. */
+  /** Decides queued appends for a slice of time. Must be called again if it {@link #canDecide}. */
   void proceed() {
     if (lookup != null && lookup.sequences().isDone()) {
       finish(lookup);
     }
+    long begunNanos = clock.nanoTime();
     while (canDecide()) {
       if (cached.keySet().containsAll(queue.element().conditions().advances().keySet())) {
         decideFirst();
       } else {
         lookUp();
+      }
+      if (canDecide() && clock.nanoTime() - begunNanos >= SLICE_NANOS) {
+        // An eviction could remove the keys that were looked up for the remaining appends.
+        return;
       }
     }
     if (lookup == null) {

@@ -19,6 +19,7 @@ import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.extension.PendingAppend;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.replica.LogOwnerCommand;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
@@ -49,6 +50,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,6 +111,44 @@ class KeyedLeaderTest {
             new RecordError(2, KeySequences.conflict(1)));
     assertThat(conflict.claim()).isEqualTo(new LeaderClaim(ID, EPOCH.value(), List.of(OTHER)));
     assertThat(log.view().logEndOffset()).isOne();
+  }
+
+  @Test
+  void slowAppendsThatWaitedAreDecidedInSeveralMessages() {
+    Queue<Boolean> wakes = new ArrayDeque<>();
+    KeyIndexRole role =
+        new KeyIndexRole(
+            new ReplicaExtension.Context(
+                log, leader, clock, blockingIo::add, () -> wakes.add(true), delay -> {}),
+            memory,
+            blockingIo::add);
+    for (int i = 1; i <= 3; i++) {
+      ByteBuffer batch = KeyedBatches.of(0, List.of(new Numbered("a", i)));
+      role.takes(
+          new SlowAppend(
+              new AppendRequest(KeyedBatches.validated(batch), AppendRequest.ACKS_ALL, TIMEOUT_MS),
+              answers,
+              clock));
+    }
+    blockingIo.remove().run();
+
+    for (int appended = 1; appended <= 3; appended++) {
+      assertThat(wakes).isNotEmpty();
+      wakes.clear();
+      role.proceed();
+      assertThat(log.view().logEndOffset()).isEqualTo(appended);
+    }
+    assertThat(wakes).isEmpty();
+  }
+
+  private record SlowAppend(
+      AppendRequest request, Consumer<AppendResult> listener, ManualClock clock)
+      implements PendingAppend {
+    @Override
+    public void applyTo(LeaderRole leader, Log log) {
+      leader.append(request, listener);
+      clock.advanceMs(10);
+    }
   }
 
   @Test

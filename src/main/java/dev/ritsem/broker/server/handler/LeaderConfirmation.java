@@ -5,12 +5,15 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.SingleFlight;
+import dev.ritsem.base.concurrent.Trampoline;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.replication.role.LeaderClaim;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -20,7 +23,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * that: a broker can still hold it when another one has been elected. Thread-safe.
  *
  * <p>All users share the connections to the followers, which take only so many calls. So callers
- * that arrive while the witnesses of their claim are being asked share the next round.
+ * that arrive while the witnesses of their claim are being asked share the next round, and the
+ * questions of many partitions wait here for their turn.
  */
 public final class LeaderConfirmation {
   /** The answers of a witness that has not taken its role in the claimed epoch yet. */
@@ -31,10 +35,17 @@ public final class LeaderConfirmation {
           ErrorCode.UNKNOWN_TOPIC_ID,
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 
+  /** Unanswered questions to one witness. Two instances share a connection that takes 1,000. */
+  private static final int SENT_MAX = 256;
+
   private final PartitionLookup partitions;
   private final BrokerClient brokers;
   private final SingleFlight<LeaderClaim, Void> confirming = new SingleFlight<>();
   private final SingleFlight<LeaderClaim, Void> rulingOut = new SingleFlight<>();
+  private final Limiter<BrokerId> sent = new Limiter<>();
+
+  /** A question that fails at once admits the next, which must not deepen the stack. */
+  private final Executor admissions = new Trampoline();
 
   public LeaderConfirmation(PartitionLookup partitions, BrokerClient brokers) {
     this.partitions = partitions;
@@ -79,8 +90,12 @@ public final class LeaderConfirmation {
 
   private CompletableFuture<?> ask(
       BrokerId witness, RitsemCalls.LeaderQuestion question, Consumer<EnvelopeResponseData> check) {
-    return brokers
-        .send(witness, ApiKeys.ENVELOPE, RitsemCalls.CONFIRM_LEADER.request(question))
+    return sent.acquireWhenFree(witness, SENT_MAX, admissions)
+        .thenCompose(
+            free ->
+                brokers.send(
+                    witness, ApiKeys.ENVELOPE, RitsemCalls.CONFIRM_LEADER.request(question)))
+        .whenComplete((response, failure) -> sent.release(witness, 1))
         .thenAccept(response -> check.accept((EnvelopeResponseData) response))
         .exceptionally(
             failure -> {

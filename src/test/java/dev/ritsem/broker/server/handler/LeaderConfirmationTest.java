@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,42 @@ class LeaderConfirmationTest {
     assertThat(confirmed).isCompletedExceptionally();
     assertThat(ruledOut).isCompleted();
     assertThat(ruledOutToo).isCompleted();
+  }
+
+  @Test
+  void questionsWaitForRoomOnTheConnectionToTheirWitness() {
+    List<CompletableFuture<Void>> all = confirmMany(waiting);
+    int sent = asked.size();
+    assertThat(sent).isLessThan(500);
+    var unused = waiting.confirm(new LeaderClaim(CLAIM.partition(), 3, List.of(new BrokerId(3))));
+    assertThat(asked).hasSize(sent + 1);
+
+    for (int i = 0; i < asked.size(); i++) {
+      asked.get(i).complete(RitsemCalls.CONFIRM_LEADER.response(new RitsemCalls.Empty()));
+    }
+
+    assertThat(all).allMatch(one -> one.isDone() && !one.isCompletedExceptionally());
+  }
+
+  @Test
+  void allWaitingQuestionsFailWithTheirWitness() {
+    CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+    List<CompletableFuture<Void>> all =
+        confirmMany(
+            new LeaderConfirmation(
+                new PartitionLookup(new LedPartitions(), CoreController.ofBrokers(1).publisher()),
+                (broker, api, request, version) -> response));
+
+    response.completeExceptionally(new IllegalStateException("fenced"));
+
+    assertThat(all).allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  private static List<CompletableFuture<Void>> confirmMany(LeaderConfirmation confirmation) {
+    return IntStream.range(0, 10_000)
+        .mapToObj(i -> new TopicIdPartition(new TopicId(1, 1), "topic", i))
+        .map(id -> confirmation.confirm(new LeaderClaim(id, 3, CLAIM.witnesses())))
+        .toList();
   }
 
   private static EnvelopeResponseData answer(ErrorCode error) {

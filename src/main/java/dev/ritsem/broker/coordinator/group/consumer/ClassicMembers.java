@@ -118,7 +118,8 @@ final class ClassicMembers {
     }
     core.updateTargets(nowMs, output);
     // a classic member joins after its revocation callbacks have ended
-    core.reconcile(memberId, reported(subscription), Occasion.JOIN, nowMs, output);
+    core.reconcile(
+        memberId, reported(subscription), Occasion.JOIN, core.subscriptions(), nowMs, output);
     Member now = core.require(memberId);
     core.classicTimers().joined(now, output);
     answer(join, memberId, now.epoch(), join.protocols().get(0).name(), output);

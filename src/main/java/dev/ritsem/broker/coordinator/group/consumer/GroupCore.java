@@ -220,11 +220,14 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
    * Moves a member to the next step of its reconciliation, if there is one.
    *
    * @param held the partitions that it reports; null if it reports none
+   * @param subscriptions may be shared by several calls, because none of them changes a
+   *     subscription
    */
   void reconcile(
       String memberId,
       @Nullable Map<TopicId, List<Integer>> held,
       Occasion occasion,
+      GroupSubscriptions subscriptions,
       long nowMs,
       StateMachineOutput<GroupEvent> output) {
     Member member = require(memberId);
@@ -237,7 +240,7 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
         new Reconciliation(
                 state().assignmentEpoch(),
                 member.target(),
-                subscriptions().topicIds(member),
+                subscriptions.subscribedBy(member),
                 reported,
                 (topic, partition) -> {
                   String owner = owners.of(topic, partition);

@@ -14,6 +14,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The subscribed topics of a group's members, by name or by pattern, for one state and one image.
@@ -30,6 +31,7 @@ final class GroupSubscriptions {
   private final ConsumerGroupState state;
   private final TopicsImage topics;
   private final Map<Member, Set<TopicId>> known = new TreeMap<>(BY_SUBSCRIPTION);
+  private final Map<String, Set<TopicId>> matched = new TreeMap<>();
 
   GroupSubscriptions(ConsumerGroupState state, TopicsImage topics) {
     this.state = state;
@@ -38,18 +40,29 @@ final class GroupSubscriptions {
 
   /** The existing topics that a member subscribes to. */
   Set<TopicId> topicIds(Member member) {
-    return known.computeIfAbsent(
-        member,
-        same -> {
-          Set<TopicId> ids = new HashSet<>();
-          for (String name : names(member)) {
-            TopicImage topic = topics.find(name);
-            if (topic != null) {
-              ids.add(topic.id());
-            }
-          }
-          return Set.copyOf(ids);
-        });
+    return known.computeIfAbsent(member, same -> Set.copyOf(idsOf(names(member))));
+  }
+
+  /**
+   * Whether a topic is among the {@link #topicIds} of a member. A pattern is looked up and kept
+   * once, even if its members name different topics besides.
+   */
+  Predicate<TopicId> subscribedBy(Member member) {
+    Set<TopicId> byName = idsOf(member.requireMetadata().subscribedTopicNames());
+    Set<TopicId> byPattern =
+        matched.computeIfAbsent(member.pattern(), pattern -> idsOf(matches(pattern)));
+    return topic -> byName.contains(topic) || byPattern.contains(topic);
+  }
+
+  private Set<TopicId> idsOf(List<String> names) {
+    Set<TopicId> ids = new HashSet<>();
+    for (String name : names) {
+      TopicImage topic = topics.find(name);
+      if (topic != null) {
+        ids.add(topic.id());
+      }
+    }
+    return ids;
   }
 
   /** The partition count of a subscribed topic. */

@@ -86,7 +86,13 @@ final class MemberHeartbeats {
       core.raiseEpoch(nowMs, output);
     }
     core.updateTargets(nowMs, output);
-    core.reconcile(memberId, heartbeat.ownedPartitions(), occasion(heartbeat), nowMs, output);
+    core.reconcile(
+        memberId,
+        heartbeat.ownedPartitions(),
+        occasion(heartbeat),
+        core.subscriptions(),
+        nowMs,
+        output);
 
     Member now = core.require(memberId);
     core.timers().restartSession(now, output);
@@ -146,10 +152,11 @@ final class MemberHeartbeats {
     }
     while (processedChanges != core.intervals().changes()) {
       processedChanges = core.intervals().changes();
+      GroupSubscriptions subscriptions = core.subscriptions();
       for (String memberId : waiting.members()) {
         Member member = core.state().find(memberId);
         if (member == null || member.isClassic() || canAdvance(member)) {
-          advance(memberId, member, nowMs, output);
+          advance(memberId, member, subscriptions, nowMs, output);
         }
       }
     }
@@ -159,7 +166,11 @@ final class MemberHeartbeats {
   }
 
   private void advance(
-      String memberId, @Nullable Member member, long nowMs, StateMachineOutput<GroupEvent> output) {
+      String memberId,
+      @Nullable Member member,
+      GroupSubscriptions subscriptions,
+      long nowMs,
+      StateMachineOutput<GroupEvent> output) {
     ResponseCallback<ConsumerHeartbeatResult> reply = waiting.take(memberId, output);
     if (reply == null) {
       return;
@@ -169,14 +180,14 @@ final class MemberHeartbeats {
       return;
     }
     HeldPartitions had = member.current().assigned();
-    core.reconcile(memberId, null, Occasion.CHANGE, nowMs, output);
+    core.reconcile(memberId, null, Occasion.CHANGE, subscriptions, nowMs, output);
     Member now = core.require(memberId);
     answer(reply, now, !now.current().assigned().sameAs(had), /* mayHold= */ true, nowMs, output);
   }
 
   /** Responds to the member's held heartbeat, if any, because it has sent another request. */
   void answerWaiting(String memberId, long nowMs, StateMachineOutput<GroupEvent> output) {
-    advance(memberId, core.state().find(memberId), nowMs, output);
+    advance(memberId, core.state().find(memberId), core.subscriptions(), nowMs, output);
   }
 
   /** A heartbeat was held long enough; the next one may be held again. */

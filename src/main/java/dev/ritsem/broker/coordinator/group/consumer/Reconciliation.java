@@ -6,9 +6,9 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 record Reconciliation(
     int targetEpoch,
     Map<TopicId, SortedSet<Integer>> target,
-    Set<TopicId> subscribed,
+    Predicate<TopicId> subscribed,
     @Nullable OwnedPartitionsReport reported,
     BiPredicate<TopicId, Integer> free) {
 
@@ -93,7 +93,7 @@ record Reconciliation(
     next.addAll(kept);
     boolean waits = false;
     for (Map.Entry<TopicId, SortedSet<Integer>> topic : target.entrySet()) {
-      if (!subscribed.contains(topic.getKey())) {
+      if (!subscribed.test(topic.getKey())) {
         continue;
       }
       for (int partition : topic.getValue()) {
@@ -116,11 +116,11 @@ record Reconciliation(
 
   /** Revokes partitions of topics that the member no longer subscribes to. */
   private CurrentAssignment withoutUnsubscribed(CurrentAssignment now) {
-    HeldPartitions given = now.assigned().where((topic, n) -> !subscribed.contains(topic));
+    HeldPartitions given = now.assigned().where((topic, n) -> !subscribed.test(topic));
     if (given.isEmpty()) {
       return now;
     }
-    HeldPartitions kept = now.assigned().where((topic, n) -> subscribed.contains(topic));
+    HeldPartitions kept = now.assigned().where((topic, n) -> subscribed.test(topic));
     return now.next(
         now.memberEpoch(),
         MemberState.UNREVOKED_PARTITIONS,
@@ -140,7 +140,7 @@ record Reconciliation(
   }
 
   private boolean isTarget(TopicId topic, int partition) {
-    return subscribed.contains(topic)
+    return subscribed.test(topic)
         && target.getOrDefault(topic, Collections.emptySortedSet()).contains(partition);
   }
 }

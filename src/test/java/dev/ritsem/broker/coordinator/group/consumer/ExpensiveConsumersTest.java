@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
@@ -13,6 +14,7 @@ import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbea
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +122,40 @@ class ExpensiveConsumersTest {
     assertThat(group.describe().group().assignmentEpoch()).isEqualTo(epoch);
     assertThat(held).noneMatch(Answer::isOpen);
     assertThat(group.assignmentAttempts).isEqualTo(1);
+  }
+
+  @Test
+  void aPatternsTopicsAreNotLookedUpForEachHeldHeartbeat() {
+    assertThat(bytesToAdvance(ConsumerGroupDriver.MAX_SIZE)).isLessThan(bytesToAdvance(2) * 4 / 3);
+  }
+
+  /** What a change allocates that ends the held heartbeats of members with one pattern. */
+  private static long bytesToAdvance(int count) {
+    ConsumerGroupDriver group = new ConsumerGroupDriver();
+    IntStream.range(0, 2_000).forEach(i -> group.topic("t" + i, 1));
+    List<String> members = IntStream.range(0, count).mapToObj(i -> "m" + i).toList();
+    for (String member : members) {
+      group.tell(Heartbeat.join(member).subscribing(null, "t.*")).response();
+    }
+    int epoch = group.epoch();
+    for (int round = 0; round < 8; round++) {
+      group.log.advanceMs(8_000); // only a stable group holds heartbeats
+      for (String member : members) {
+        Member now = group.described(member);
+        group.beat(member, now.epoch(), ConsumerGroupDriver.owned(now.assigned()));
+      }
+    }
+    List<Answer<ConsumerHeartbeatResult>> held =
+        members.stream().map(member -> group.tell(Heartbeat.of(member, epoch).waiting())).toList();
+    assertThat(held).allMatch(Answer::isOpen);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    group.grow("t0", 1);
+
+    long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+    assertThat(held).allMatch(answer -> answer.response().memberEpoch() > epoch);
+    return bytes;
   }
 
   @Test

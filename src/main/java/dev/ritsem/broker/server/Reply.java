@@ -33,7 +33,8 @@ public interface Reply {
 
   /**
    * Charges the client, until the response is sent, for memory that the size of the request does
-   * not show. Unlike the other methods, it may be called several times.
+   * not show. Unlike the other methods, it may be called several times. A negative number takes
+   * back an earlier charge.
    */
   default void hold(long bytes) {}
 

@@ -38,9 +38,12 @@ public final class MemoryRecordsSlice implements RecordsSlice {
     target.put(bytes.slice(from, Math.min(target.remaining(), bytes.limit() - from)));
   }
 
+  /** A copy: a response is charged for its size, so it must not keep a larger array. */
   @Override
   public RecordsSlice first(int count) {
-    return new MemoryRecordsSlice(bytes.slice(0, count));
+    return count == sizeInBytes()
+        ? this
+        : new MemoryRecordsSlice(ByteBuffer.allocate(count).put(bytes.slice(0, count)).flip());
   }
 
   @Override

@@ -41,6 +41,7 @@ import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -352,6 +353,40 @@ class ShareCostsTest {
 
     assertThat(nothing.ranges()).isEmpty();
     assertThat(isWoken).isFalse();
+  }
+
+  /** A response is charged for the size of its records. */
+  @Test
+  void acquiredRecordsKeepNothingOfThoseThatWereReadWithThem() throws IOException {
+    appendExpired(1);
+    log.append(Compression.NONE, 1).append(Compression.NONE, 500_000);
+
+    var acquired =
+        share("g", 0, "mallory").acquire(new AcquireRequest("member", 1, 1, true), 1 << 20, 0);
+
+    assertThat(acquired.records().sizeInBytes()).isBetween(1, 1_000);
+    assertThat(acquired.records().toByteBuffer().array().length)
+        .isEqualTo(acquired.records().sizeInBytes());
+  }
+
+  @Test
+  void recordsInMemoryAreChargedWhileTheyWaitForAcknowledgements() {
+    int bytes = 500_000;
+    log.append(Compression.NONE, 1);
+    share("g", 0, "mallory");
+    finishWork();
+    fetch(request(0, 0));
+    appendExpired(1);
+    log.append(Compression.NONE, bytes);
+    var request = acknowledging(request(1, 0), 0, ACCEPT).setMaxBytes(1 << 20).setMaxRecords(10);
+
+    var waiting = HandlerCalls.start(handler, 2, request, connection);
+
+    assertThat(waiting.sent()).isNotDone();
+    assertThat(waiting.held()).hasValueGreaterThan(bytes);
+    loop.runScheduled();
+    assertThat(waiting.sent()).isCompleted();
+    assertThat(waiting.held()).as("the response is charged instead").hasValueBetween(0, 1_000);
   }
 
   private void appendExpired(int batches) {

@@ -89,6 +89,10 @@ final class ShareFetchOperation {
   private @Nullable ScheduledFuture<?> deadline;
   private int chargedPartitions;
   private int openAcknowledgements;
+
+  /** The records in memory that are charged until the response takes them over. */
+  private long heldBytes;
+
   private boolean isFetched;
   private boolean isEnded;
 
@@ -364,6 +368,10 @@ final class ShareFetchOperation {
               .setDeliveryCount(range.deliveryCount()));
     }
     answer(key).setRecords(new WireRecords(acquired.records())).setAcquiredRecords(ranges);
+    if (openAcknowledgements > 0 && acquired.records().isInMemory()) {
+      heldBytes += acquired.records().sizeInBytes();
+      reply.hold(acquired.records().sizeInBytes());
+    }
     session.delivered(key);
     count(key, Event.BYTES_OUT, acquired.records().sizeInBytes());
     return (int) Math.min(count, request.maxRecords());
@@ -444,6 +452,7 @@ final class ShareFetchOperation {
     if (quota != null) {
       quota.addFetched(context.clientId(), bytes);
     }
+    reply.hold(-heldBytes);
     reply.send(response);
     if (request.shareSessionEpoch() == ShareSessions.FINAL_EPOCH) {
       parts.sessions().end(session);

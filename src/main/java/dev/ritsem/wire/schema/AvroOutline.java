@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -103,20 +104,24 @@ final class AvroOutline {
 
   private int named(JsonNode schema, String outer) throws InvalidSchemaException {
     String name = schema.path("name").asText();
+    int dot = name.lastIndexOf('.');
     String namespace =
-        name.contains(".")
-            ? name.substring(0, name.lastIndexOf('.'))
-            : schema.path("namespace").asText(outer);
-    String fullName = names.checked(name.contains(".") ? name : fullName(name, namespace));
+        dot >= 0
+            ? name.substring(0, dot)
+            : Objects.requireNonNullElse(schema.path("namespace").textValue(), outer);
+    String fullName = names.checked(fullName(name.substring(dot + 1), namespace));
     names.count((long) namespace.length() * schema.path("aliases").size());
     heights.put(fullName, 0);
-    if (schema.path("type").asText().equals("fixed")) {
+    String type = schema.path("type").asText();
+    if (type.equals("fixed")) {
       fixedBytesMax = Math.max(fixedBytesMax, schema.path("size").asLong());
     }
     int height = 0;
-    for (JsonNode field : schema.path("fields")) {
-      checkOrder(field);
-      height = Math.max(height, height(field.path("type"), namespace));
+    if (type.equals("record") || type.equals("error")) {
+      for (JsonNode field : schema.path("fields")) {
+        checkOrder(field);
+        height = Math.max(height, height(field.path("type"), namespace));
+      }
     }
     heights.put(fullName, above(height));
     return above(height);
@@ -144,8 +149,9 @@ final class AvroOutline {
       names.count(COPIES_WHILE_WRITTEN * fullName(name, namespace).length());
     }
     Integer height = name.contains(".") ? null : heights.get(fullName(name, namespace));
-    if (height == null) {
-      height = heights.get(name);
+    // Avro knows a record only after its fields, and until then prefers one without a namespace.
+    if (height == null || height == 0) {
+      height = heights.getOrDefault(name, height);
     }
     if (height == null) {
       throw new InvalidSchemaException(

@@ -12,8 +12,10 @@ import com.google.protobuf.util.JsonFormat;
 import dev.ritsem.base.limit.OperationLimit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,21 @@ final class ProtobufBudget {
   private final long bytesMax;
   private long bytes;
   private boolean countsNames;
+
+  /** What a message has so far. All occurrences of a singular field are merged into one message. */
+  private static final class Merged {
+    final Map<FieldDescriptor, Merged> singular = new HashMap<>();
+    final Any.Builder any = Any.newBuilder();
+
+    /** protobuf-java copies them at each further occurrence. */
+    long unknownFields;
+
+    Merged of(FieldDescriptor field) {
+      return field.isRepeated()
+          ? new Merged()
+          : singular.computeIfAbsent(field, first -> new Merged());
+    }
+  }
 
   /**
    * @param types those that an {@code Any} may hold
@@ -152,17 +169,18 @@ final class ProtobufBudget {
    * @throws SchemaLimitException if it has too many parts or levels
    */
   void addMessage(Descriptor type, ByteBuffer encoded) throws IOException {
-    addMessage(type, CodedInputStream.newInstance(encoded.duplicate()), 0, 0);
+    addMessage(type, CodedInputStream.newInstance(encoded.duplicate()), new Merged(), 0, 0);
   }
 
-  private void addMessage(Descriptor type, CodedInputStream in, int depth, long pathLength)
+  private void addMessage(
+      Descriptor type, CodedInputStream in, Merged merged, int depth, long pathLength)
       throws IOException {
     if (depth > DEPTH_MAX) {
       throw new SchemaLimitException(
           "the value is nested more than %s levels deep".formatted(DEPTH_MAX));
     }
-    add(sizeOf(type));
-    Any.Builder any = type.equals(Any.getDescriptor()) ? Any.newBuilder() : null;
+    add(sizeOf(type) + MESSAGE_BYTES * merged.unknownFields);
+    Any.Builder any = type.equals(Any.getDescriptor()) ? merged.any : null;
     Set<FieldDescriptor> missing = required(type);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       FieldDescriptor field = field(type, tag);
@@ -176,9 +194,13 @@ final class ProtobufBudget {
         addNames(field, 1);
       }
       if (field != null && isEnum(field) && wireType == WireFormat.WIRETYPE_VARINT) {
-        addConstant(field, in.readEnum());
-      } else if (field == null || wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-        add(field == null ? MESSAGE_BYTES : SCALAR_BYTES);
+        addConstant(field, in.readEnum(), merged);
+      } else if (field == null) {
+        add(MESSAGE_BYTES);
+        merged.unknownFields++;
+        in.skipField(tag);
+      } else if (wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+        add(SCALAR_BYTES);
         in.skipField(tag);
       } else if (any != null) {
         ByteString content = in.readBytes();
@@ -188,13 +210,18 @@ final class ProtobufBudget {
             field.getNumber() == Any.TYPE_URL_FIELD_NUMBER ? content.toStringUtf8() : content);
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
         int outer = in.pushLimit(in.readRawVarint32());
-        addMessage(field.getMessageType(), in, depth + 1, pathLength + field.getName().length());
+        addMessage(
+            field.getMessageType(),
+            in,
+            merged.of(field),
+            depth + 1,
+            pathLength + field.getName().length());
         in.popLimit(outer);
       } else if (isEnum(field)) {
         int outer = in.pushLimit(in.readRawVarint32());
         while (!in.isAtEnd()) {
           addNames(field, 1);
-          addConstant(field, in.readEnum());
+          addConstant(field, in.readEnum(), merged);
         }
         in.popLimit(outer);
       } else {
@@ -218,10 +245,13 @@ final class ProtobufBudget {
     }
   }
 
-  private void addConstant(FieldDescriptor field, int number) {
+  private void addConstant(FieldDescriptor field, int number, Merged merged) {
     EnumValueDescriptor known = field.getEnumType().findValueByNumber(number);
     if (known == null) {
       add(sizeOfUnknownConstant(field.getEnumType().getFullName().length()));
+      if (field.legacyEnumFieldTreatedAsClosed()) {
+        merged.unknownFields++;
+      }
     } else {
       add(
           SCALAR_BYTES
@@ -230,9 +260,11 @@ final class ProtobufBudget {
   }
 
   private void addPacked(Any any, int depth) throws IOException {
+    // Each occurrence of a merged Any searches it again.
+    add(any.getTypeUrl().length());
     Descriptor type = types.find(any.getTypeUrl().substring(any.getTypeUrl().lastIndexOf('/') + 1));
     if (type != null) {
-      addMessage(type, any.getValue().newCodedInput(), depth + 1, 0);
+      addMessage(type, any.getValue().newCodedInput(), new Merged(), depth + 1, 0);
     }
   }
 

@@ -3,8 +3,10 @@ package dev.ritsem.wire.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.UnknownFieldSet;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Collections;
@@ -32,6 +34,8 @@ class SchemaLimitsTest {
 
   /** A hundred times what the slowest takes, for busy machines. */
   private static final long SECONDS_MAX = 60;
+
+  private static final byte[] URL_OF_M = {'t', '/', 'M'};
 
   /** What is refused, with a part of the reason; an empty one for what is accepted. */
   static Stream<Arguments> texts() {
@@ -68,6 +72,21 @@ class SchemaLimitsTest {
             "{\"type\":\"fixed\",\"size\":1,\"name\":\"%s.F\",\"aliases\":[%s]}"
                 .formatted("a".repeat(900), each(20_000, i -> "\"a" + i + '"')),
             "fully qualified names"),
+        avro(
+            "many aliases in a namespace that is inherited because their own is no text",
+            record(
+                    0,
+                    "{\"type\":\"fixed\",\"size\":1,\"name\":\"F\",\"namespace\":0,\"aliases\":[%s]}"
+                        .formatted(each(20_000, i -> "\"a" + i + '"')))
+                .replace("R0", "a".repeat(900) + ".R0"),
+            "fully qualified names"),
+        avro(
+            "a definition in the fields of an enum, which Avro ignores",
+            "[{\"type\":\"enum\",\"name\":\"E\",\"symbols\":[],\"fields\":[{\"type\":%s}]},%s,%s]"
+                .formatted(record(1, ref(-1)), record(0, ref(1)), record(1, ref(-1))),
+            "R1 is undefined"),
+        avro("a chain through names that records share", namesakes("R0"), "150 levels"),
+        avro("the same with a leading dot", namesakes(".R0"), "150 levels"),
         avro("each twice in the next", "[" + each(60, i -> record(i, twice(i))) + "]", ""),
         avro(
             "a large enum",
@@ -254,6 +273,89 @@ class SchemaLimitsTest {
     }
 
     assertThat(schema.problemOf(value.flip())).contains("would take more than");
+  }
+
+  /** Inside of n.R0, Avro takes "R0" for the type without a namespace. */
+  private static String namesakes(String first) {
+    String array = "{\"type\":\"array\",\"items\":";
+    return "[%s,%s]"
+        .formatted(
+            record(0, nested(array, ref(-1), "}", 100)).replace("R0", first),
+            record(1, nested(array, ref(0), "}", 100)).replace("R1", "n.R0"));
+  }
+
+  /** Each is a message that occurs many times, and what its first occurrence has. */
+  static Stream<Arguments> merges() {
+    byte[] unknown = repeated(new byte[] {0x78, 0}, 2_000);
+    byte[] none = {};
+    return Stream.of(
+        arguments("unknown fields", field(1, unknown), field(1, none)),
+        arguments(
+            "unknown constants", field(1, repeated(new byte[] {0x10, 9}, 2_000)), field(1, none)),
+        arguments("a level deeper", field(1, field(1, unknown)), field(1, field(1, none))),
+        arguments("in a oneof", field(3, unknown), field(3, none)));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("merges")
+  void theCopiesOfMergedMessagesCount(String name, byte[] first, byte[] further) throws Exception {
+    byte[] often = concat(first, repeated(further, 2_000));
+
+    assertThat(problemOfM(concat(first, repeated(further, 3)))).isEmpty();
+    assertThat(problemOfM(often)).contains("would take more than");
+    assertThat(problemOfM(field(4, concat(field(1, URL_OF_M), field(2, often)))))
+        .contains("would take more than");
+  }
+
+  @Test
+  void theContentOfAnAnyCountsIfItsTypeIsInAnotherOccurrence() throws Exception {
+    byte[] content = repeated(field(5, new byte[0]), 200_000);
+
+    assertThat(problemOfM(concat(field(4, field(1, URL_OF_M)), field(4, field(2, content)))))
+        .contains("would take more than");
+  }
+
+  @Test
+  void theElementsOfAListAreNotMerged() throws Exception {
+    assertThat(problemOfM(repeated(field(5, new byte[] {0x78, 0}), 5_000))).isEmpty();
+  }
+
+  private static String problemOfM(byte[] message) throws InvalidSchemaException {
+    String text =
+        """
+        import "google/protobuf/any.proto";
+        message M {
+          optional M m = 1;
+          optional E e = 2;
+          oneof o { M one = 3; }
+          optional google.protobuf.Any any = 4;
+          repeated M list = 5;
+          repeated int32 numbers = 6;
+        }
+        enum E { A = 0; }
+        """;
+    return SchemaType.PROTOBUF
+        .parse(text, List.of())
+        .problemOf(ByteBuffer.wrap(concat(new byte[1], message)));
+  }
+
+  private static byte[] field(int number, byte[] content) {
+    return UnknownFieldSet.newBuilder()
+        .addField(
+            number,
+            UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(ByteString.copyFrom(content))
+                .build())
+        .build()
+        .toByteArray();
+  }
+
+  private static byte[] repeated(byte[] part, int times) {
+    return ByteString.copyFrom(Collections.nCopies(times, ByteString.copyFrom(part))).toByteArray();
+  }
+
+  private static byte[] concat(byte[] first, byte[] second) {
+    return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
   }
 
   private static String patterns(String letter) {

@@ -107,5 +107,5 @@ function Remove({ group, member, close }) {
   return html`<${ActionDialog} title=${'Remove ' + (member.instance || member.client)} verb="Remove member" danger close=${close}
     request=${{ method: 'DELETE', path: `${of(group.group)}/members/${encodeURIComponent(member.id)}` }}
     command=${['ritsem groups', option('--remove-member', member.id), option('--group', group.group)]}>
-    <p>Its ${plural(member.partitions, 'partition')} will be reassigned. Use this for a member that crashed without leaving the group; a running member rejoins.</p><//>`;
+    <p>Its ${member.partitions == null ? 'partitions' : plural(member.partitions, 'partition')} will be reassigned. Use this for a member that crashed without leaving the group; a running member rejoins.</p><//>`;
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param instance of a static member; null for others
  * @param isClassic whether it speaks the classic protocol, whatever its group does
- * @param partitions the size of its assignment; 0 if that is malformed
+ * @param partitions the size of its assignment; null if that is malformed
  */
 public record MemberOutline(
     String id,
@@ -19,7 +19,7 @@ public record MemberOutline(
     String client,
     String host,
     boolean isClassic,
-    int partitions) {
+    @Nullable Integer partitions) {
   private static final byte CLASSIC_TYPE = 0;
 
   static MemberOutline of(ConsumerGroupDescribeResponseData.Member member) {
@@ -48,7 +48,10 @@ public record MemberOutline(
    * Skips through {@code version int16, [topic string, partitions [int32]]}. Any member can have
    * written this, and Kafka's parser needs minutes for names with equal hashes.
    */
-  private static int countPartitions(ByteBuffer assignment) {
+  private static @Nullable Integer countPartitions(ByteBuffer assignment) {
+    if (!assignment.hasRemaining()) {
+      return 0;
+    }
     try {
       skip(assignment, Short.BYTES);
       int partitions = 0;
@@ -60,7 +63,7 @@ public record MemberOutline(
       }
       return partitions;
     } catch (BufferUnderflowException malformed) {
-      return 0;
+      return null;
     }
   }
 

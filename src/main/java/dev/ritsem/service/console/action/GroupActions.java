@@ -110,10 +110,14 @@ final class GroupActions {
    * A member of a group.
    *
    * @param instance of a static member; null for others
-   * @param partitions that it reads
+   * @param partitions that it reads; null if its assignment is malformed
    */
   private record Member(
-      String id, @Nullable String instance, String client, String host, int partitions) {
+      String id,
+      @Nullable String instance,
+      String client,
+      String host,
+      @Nullable Integer partitions) {
     static Member of(MemberOutline member) {
       return new Member(
           member.id(),

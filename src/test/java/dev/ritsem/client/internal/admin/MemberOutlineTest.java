@@ -9,6 +9,7 @@ import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,10 +41,10 @@ class MemberOutlineTest {
     ByteBuffer bytes =
         ByteBuffer.allocate(12).putShort((short) 0).putInt(1).putShort((short) 0).putInt(count);
 
-    assertThat(partitions(Utils.toArray(bytes.flip()))).isZero();
+    assertThat(partitions(Utils.toArray(bytes.flip()))).isNull();
   }
 
-  private static int partitions(byte[] assignment) {
+  private static @Nullable Integer partitions(byte[] assignment) {
     return MemberOutline.of(new DescribedGroupMember().setMemberAssignment(assignment))
         .partitions();
   }

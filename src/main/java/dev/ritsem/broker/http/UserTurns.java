@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import dev.ritsem.base.limit.Limiter;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,12 @@ public final class UserTurns {
   /** The same path, whose requests take turns. */
   public HttpRoute of(HttpRoute path) {
     return path.answering(call -> inTurn(path.method(), call, () -> path.answer().apply(call)));
+  }
+
+  /** The same view for {@link HttpRoute.Plan#live}, each computation of which takes a turn. */
+  public Function<HttpCall, CompletionStage<?>> reading(
+      Function<HttpCall, CompletionStage<?>> view) {
+    return call -> inTurn(HttpMethod.GET, call, () -> view.apply(call));
   }
 
   private <T> CompletionStage<T> inTurn(

@@ -8,6 +8,7 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserTurns;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.diagnostics.BalanceView;
@@ -42,7 +43,8 @@ public final class ConsoleRoutes {
    * @param clusterId empty until the cluster has one
    * @param changes the recorded changes, the oldest first
    * @param schemas decode keys and values, for each user; null if nothing does
-   * @param background begins readings for which no response waits
+   * @param background begins readings for which no response waits, and views that had to wait for
+   *     their turn
    */
   public static List<HttpRoute> of(
       BrokerId self,
@@ -60,6 +62,7 @@ public final class ConsoleRoutes {
     TopicViews topics = new TopicViews(readings);
     GroupViews groups = new GroupViews(readings);
     RecordStream.Searches searches = new RecordStream.Searches(memory);
+    UserTurns turns = new UserTurns(background);
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
         HttpRoute.get("/{file*}", "Serves the console.").forEveryone().answer(ConsoleFiles::serve),
@@ -83,9 +86,9 @@ public final class ConsoleRoutes {
             .live(health::read),
         list("/api/topics", "Returns the topics.")
             .option("internal", "If set, includes internal topics.")
-            .live(topics::list),
+            .live(turns.reading(topics::list)),
         HttpRoute.get("/api/topics/{topic}", "Returns a topic with its partitions and groups.")
-            .live(topics::one),
+            .live(turns.reading(topics::one)),
         // The reasons are in the log directories of the brokers.
         HttpRoute.get(
                 "/api/partitions/{name*}",
@@ -93,9 +96,9 @@ public final class ConsoleRoutes {
             .needs(AclOperation.DESCRIBE)
             .option("limit", "The maximum number of rows.")
             .live(views::partitions),
-        list("/api/groups", "Returns the groups with their lag.").live(groups::list),
+        list("/api/groups", "Returns the groups with their lag.").live(turns.reading(groups::list)),
         HttpRoute.get("/api/groups/{group}", "Returns a group with its members and lag.")
-            .live(groups::one),
+            .live(turns.reading(groups::one)),
         HttpRoute.get("/api/balance", "Returns the status and plan of the balancer.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .option("all", "If true, includes the plan for a full rebalance.")
@@ -108,7 +111,7 @@ public final class ConsoleRoutes {
             .live(call -> views.connectors()),
         HttpRoute.get("/api/find", "Searches topics, groups and nodes by name.")
             .option("q", "The search text.")
-            .live(views::find),
+            .live(turns.reading(views::find)),
         // These name users, topics and values of settings.
         list("/api/clients", "Returns the connected clients.")
             .needs(AclOperation.DESCRIBE_CONFIGS)

@@ -49,6 +49,7 @@ public final class ConsoleService implements Service {
   }
 
   private static List<HttpRoute> paths(ServiceContext node, Executor threads) {
+    Executor searching = IdleThreads.of("ritsem-console-search", THREADS);
     List<HttpRoute> paths =
         new ArrayList<>(
             ConsoleRoutes.of(
@@ -58,7 +59,8 @@ public final class ConsoleService implements Service {
                 new RecordBrowser(
                     node.brokers(),
                     node.nodeId(),
-                    IdleThreads.of("ritsem-console-search", THREADS),
+                    searching,
+                    new UserThreads(searching, THREADS)::of,
                     node.clock()),
                 node.memory(),
                 node::history,

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -222,17 +223,72 @@ class ConsoleLoadTest {
   }
 
   private HttpRoutes views(Function<RequestAccess, @Nullable SchemaDecoder> schemas) {
+    return views(schemas, user -> Runnable::run, Runnable::run);
+  }
+
+  private HttpRoutes views(
+      Function<RequestAccess, @Nullable SchemaDecoder> schemas,
+      Function<String, Executor> decoders,
+      Executor background) {
     return new HttpRoutes(
         ConsoleRoutes.of(
             NODE,
             () -> "c",
             new ClusterMonitor(new ClusterReader(brokers, NODE, Runnable::run), clock),
-            new RecordBrowser(brokers, NODE, Runnable::run, clock),
+            new RecordBrowser(brokers, NODE, Runnable::run, decoders, clock),
             MemoryBudget.unlimited(),
             List::of,
             schemas,
             clock,
-            Runnable::run));
+            background));
+  }
+
+  @Test
+  void aUserHasOneThreadForSearches() {
+    brokers =
+        (broker, api, request, version) ->
+            cluster.send(broker, api, request, version).thenApply(ConsoleLoadTest::withBroker);
+    List<Runnable> tasks = new ArrayList<>();
+    HttpRoutes routes = views(user -> null, new UserThreads(tasks::add, 2)::of, Runnable::run);
+    List<EmbeddedChannel> channels = new ArrayList<>();
+    List<Integer> threads = new ArrayList<>();
+
+    for (String user : List.of("ada", "ada", "bob")) {
+      EmbeddedChannel channel = new EmbeddedChannel();
+      channels.add(channel);
+      search(routes, user, channel);
+      channel.runPendingTasks();
+      threads.add(tasks.size());
+    }
+
+    assertThat(threads).containsExactly(1, 1, 2);
+    channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"/api/topics", "/api/topics/orders", "/api/groups", "/api/groups/g", "/api/find"})
+  void theEndOfAReadingComputesFewViewsOfAUser(String path) {
+    CompletableFuture<Void> read = new CompletableFuture<>();
+    brokers =
+        (broker, api, request, version) ->
+            read.thenCompose(now -> cluster.send(broker, api, request, version))
+                .thenApply(ConsoleLoadTest::withBroker);
+    List<Runnable> background = new ArrayList<>();
+    HttpRoutes routes = views(user -> null, user -> Runnable::run, background::add);
+    Map<String, List<String>> query = Map.of("q", List.of("o"));
+    List<CompletableFuture<HttpReply>> replies =
+        IntStream.range(0, 20).mapToObj(i -> call(routes, "ada", "GET", path, query)).toList();
+    CompletableFuture<HttpReply> other = call(routes, "bob", "GET", path, query);
+
+    read.complete(null);
+    assertThat(other).isDone();
+    assertThat(replies).filteredOn(CompletableFuture::isDone).hasSize(2);
+
+    while (!background.isEmpty()) {
+      background.remove(0).run();
+    }
+    assertThat(replies).allMatch(CompletableFuture::isDone);
   }
 
   @Test
@@ -257,12 +313,16 @@ class ConsoleLoadTest {
   }
 
   private static void search(HttpRoutes routes, EmbeddedChannel channel) {
+    search(routes, "ada", channel);
+  }
+
+  private static void search(HttpRoutes routes, String user, EmbeddedChannel channel) {
     HttpReply reply =
-        call(routes, "ada", "GET", "/api/records/orders", Map.of("partition", List.of("0"))).join();
+        call(routes, user, "GET", "/api/records/orders", Map.of("partition", List.of("0"))).join();
     new ChannelEventStream(
             channel,
             Runnable::run,
-            new SharedBudget<String>(1_000).claim("ada", 0, () -> {}),
+            new SharedBudget<String>(1_000).claim(user, 0, () -> {}),
             () -> true)
         .begin((HttpReply.Events) reply);
   }

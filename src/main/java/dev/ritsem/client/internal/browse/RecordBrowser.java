@@ -8,6 +8,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The source of record searches in one cluster. Thread-safe. */
@@ -15,7 +16,7 @@ public final class RecordBrowser {
   /** Shared by all searches, because it remembers which brokers do not respond. */
   private final ClusterReader reader;
 
-  private final Executor threads;
+  private final Function<String, Executor> decoders;
   private final Clock clock;
 
   /**
@@ -23,8 +24,22 @@ public final class RecordBrowser {
    * @param threads decode and filter the records
    */
   public RecordBrowser(BrokerClient brokers, BrokerId any, Executor threads, Clock clock) {
+    this(brokers, any, threads, user -> threads, clock);
+  }
+
+  /**
+   * The same within a node.
+   *
+   * @param decoders decode and filter the records of a user's pages
+   */
+  public RecordBrowser(
+      BrokerClient brokers,
+      BrokerId any,
+      Executor threads,
+      Function<String, Executor> decoders,
+      Clock clock) {
     this.reader = new ClusterReader(brokers, any, threads);
-    this.threads = threads;
+    this.decoders = decoders;
     this.clock = clock;
   }
 
@@ -49,6 +64,8 @@ public final class RecordBrowser {
       PageQuery query,
       @Nullable SchemaDecoder schemas,
       Timers timers) {
-    return new RecordPager(reader.forUser(user), state, query, schemas, clock, timers, threads);
+    Executor threads = decoders.apply(user);
+    return new RecordPager(
+        reader.forUser(user).continuingOn(threads), state, query, schemas, clock, timers, threads);
   }
 }

@@ -96,11 +96,7 @@ public final class ClusterReader {
   /** The same within a node, whose budget is charged with large batches. */
   public ClusterReader(BrokerClient brokers, BrokerId any, Executor thread, MemoryBudget budget) {
     this.budget = budget;
-    BrokerClient onThread =
-        (broker, api, request, version) ->
-            brokers
-                .send(broker, api, request, version)
-                .thenApplyAsync(response -> response, thread);
+    BrokerClient onThread = respondingOn(thread, brokers);
     this.cluster = new ClusterClient(onThread, any);
     this.parts = new ClusterClient(new TimeLimitedBrokers(onThread), any);
   }
@@ -118,6 +114,17 @@ public final class ClusterReader {
             PayerTag.on(ApiKeys.LIST_OFFSETS, cluster.brokers(), () -> account), cluster.any()),
         parts,
         budget);
+  }
+
+  /** The same, but what follows on a fetch, or on another single request, runs on a thread. */
+  public ClusterReader continuingOn(Executor thread) {
+    return new ClusterReader(
+        new ClusterClient(respondingOn(thread, cluster.brokers()), cluster.any()), parts, budget);
+  }
+
+  private static BrokerClient respondingOn(Executor thread, BrokerClient brokers) {
+    return (broker, api, request, version) ->
+        brokers.send(broker, api, request, version).thenApplyAsync(response -> response, thread);
   }
 
   /** For one look into a log. */

@@ -6,7 +6,9 @@ import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.wire.transport.BindFaults;
+import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.ClosingIoHandler;
 import dev.ritsem.wire.transport.EventLoops;
 import dev.ritsem.wire.transport.TimedReads;
@@ -86,6 +88,8 @@ public final class HttpServer {
   private final HttpAddress address;
   private final HttpLogin login;
   private final TimedReads reads;
+  private final LongRounds rounds;
+  private final BoundedLog faults;
   private final HttpConnection.Parts parts;
   private volatile String place = "none: the HTTP server has not started";
 
@@ -113,6 +117,8 @@ public final class HttpServer {
     this.address = address;
     this.login = login;
     this.reads = new TimedReads(clock);
+    this.rounds = new LongRounds(clock);
+    this.faults = new BoundedLog(log, clock);
     this.loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("ritsem-http", true), ClosingIoHandler.factory());
@@ -258,7 +264,7 @@ public final class HttpServer {
     connections.add(channel);
     ChannelPipeline pipeline = channel.pipeline();
     if (login.encrypts()) {
-      pipeline.addLast(new TlsOrRedirect(login));
+      pipeline.addLast(new TlsOrRedirect(login, rounds, faults));
     }
     HttpDecoding.addTo(pipeline);
     pipeline

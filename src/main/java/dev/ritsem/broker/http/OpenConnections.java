@@ -20,6 +20,10 @@ final class OpenConnections {
   private static final AttributeKey<SharedBudget<String>.Claim> UNAUTHENTICATED =
       AttributeKey.valueOf(OpenConnections.class, "unauthenticated");
 
+  /** The first user that has logged in on a connection; null before. */
+  private static final AttributeKey<String> USER =
+      AttributeKey.valueOf(OpenConnections.class, "user");
+
   /** By address: those whose client has not logged in, or need not. */
   private final SharedBudget<String> unauthenticated = new SharedBudget<>(MAX, OF_OWNER_MAX);
 
@@ -37,8 +41,15 @@ final class OpenConnections {
     SharedBudget<String>.Claim before = channel.attr(UNAUTHENTICATED).getAndSet(null);
     if (before != null) {
       before.release();
+      channel.attr(USER).set(user.toString());
       claim(users, channel, user.toString());
     }
+  }
+
+  /** The user for whom a connection counts, or its address before a login. */
+  static String ownerOf(Channel channel) {
+    String user = channel.attr(USER).get();
+    return user == null ? addressOf(channel) : user;
   }
 
   private static SharedBudget<String>.Claim claim(

@@ -1,13 +1,18 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.broker.server.LongRounds;
+import dev.ritsem.broker.server.TlsTurns;
+import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.KeyUpdateLimit;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -19,9 +24,13 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
   private static final byte HANDSHAKE_RECORD = 0x16;
 
   private final HttpLogin login;
+  private final LongRounds rounds;
+  private final BoundedLog log;
 
-  TlsOrRedirect(HttpLogin login) {
+  TlsOrRedirect(HttpLogin login, LongRounds rounds, BoundedLog log) {
     this.login = login;
+    this.rounds = rounds;
+    this.log = log;
   }
 
   @Override
@@ -30,8 +39,14 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
       InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
       SslHandler tls = new SslHandler(login.newEngine(client));
       tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
-      context.pipeline().addAfter(context.name(), "tls", tls);
-      KeyUpdateLimit.addAround(tls, context.pipeline(), reason -> {});
+      Channel channel = context.channel();
+      TlsTurns turns = new TlsTurns(rounds, () -> Optional.of(OpenConnections.ownerOf(channel)));
+      context.pipeline().addAfter(context.name(), "tls", tls).addBefore("tls", null, turns);
+      KeyUpdateLimit.addAround(
+          tls,
+          context.pipeline(),
+          reason ->
+              log.info("Closing the connection from %s on HTTPS: %s".formatted(client, reason)));
     }
     context.pipeline().remove(this);
   }

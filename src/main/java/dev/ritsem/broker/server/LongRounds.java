@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Finds the accounts that keep an event loop from finishing its round of all connections: with many
- * requests that are each short, or with some that are slow to decode. Their next requests take
- * turns. Thread-safe.
+ * requests that are each short, with some that are slow to decode, or with slow TLS records. Their
+ * next requests and TLS reads take turns. Thread-safe.
  */
 public final class LongRounds {
   /** So much work is not attributed, which spares most requests the effort. */
@@ -28,14 +28,26 @@ public final class LongRounds {
     private final Map<String, Long> nanosByAccount = new HashMap<>();
     private long nanos;
 
+    /** Of all rounds so far. */
+    private long totalNanos;
+
     private Round(ScheduledExecutorService loop) {
       this.loop = loop;
+    }
+
+    /** Does work for the account. Parts of it that are counted by themselves count only once. */
+    void run(String account, Runnable work) {
+      long since = clock.nanoTime();
+      long countedBefore = totalNanos;
+      work.run();
+      worked(account, since + (totalNanos - countedBefore));
     }
 
     /** A piece of work for the account has ended. */
     public void worked(String account, long sinceNanos) {
       long now = clock.nanoTime();
       nanos += now - sinceNanos;
+      totalNanos += now - sinceNanos;
       if (nanos < UNWATCHED_NANOS) {
         return;
       }

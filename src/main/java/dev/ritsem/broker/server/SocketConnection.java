@@ -23,14 +23,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -205,6 +203,16 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     authenticated(client);
     connection.resumeReading();
+  }
+
+  /** Other nodes never wait once they have changed the protocol. */
+  TlsTurns newTlsTurns() {
+    return new TlsTurns(
+        parts.rounds(),
+        () ->
+            upgraded
+                ? Optional.empty()
+                : Optional.of(account.isEmpty() ? network.toString() : account));
   }
 
   private Optional<SSLSession> tlsSession() {
@@ -424,9 +432,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       memory.reserve(length);
       awaitTurn(parts.rounds().culprits(), this::decodeInTurn);
     } else {
-      long since = parts.clock().nanoTime();
-      decode(holder, start, length);
-      round.worked(account, since);
+      round.run(account, () -> decode(holder, start, length));
     }
   }
 
@@ -617,9 +623,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   private void sendTimed(PendingRequest answered) {
     if (answered.isMadeLate()) {
-      long since = parts.clock().nanoTime();
-      send(answered);
-      round.worked(account, since);
+      round.run(account, () -> send(answered));
     } else {
       send(answered);
     }
@@ -753,13 +757,10 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   /** Ends the connection for the client without the event loop. Called by any thread. */
   void hangUp() {
-    if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio
-        && nio.ch() instanceof SocketChannel socket) {
-      try {
-        socket.shutdownOutput().shutdownInput();
-      } catch (IOException e) {
-        parts.log().info("Cannot end the connection from %s: %s".formatted(remoteAddress, e));
-      }
+    try {
+      FrameConnection.hangUp(channel);
+    } catch (IOException e) {
+      parts.log().info("Cannot end the connection from %s: %s".formatted(remoteAddress, e));
     }
   }
 

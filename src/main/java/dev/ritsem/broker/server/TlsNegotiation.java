@@ -71,7 +71,10 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
         new SslHandler(
             security.newEngine(client.getAddress(), client.getPort()),
             task -> runHandshakeTask(task, tasks));
-    context.pipeline().addFirst(tasks, tls).addAfter(context.name(), null, new SliceChunks());
+    context
+        .pipeline()
+        .addFirst(tasks, connection.newTlsTurns(), tls)
+        .addAfter(context.name(), null, new SliceChunks());
     KeyUpdateLimit.addAround(tls, context.pipeline(), connection::closeFaulty);
     context.pipeline().fireChannelRead(message);
   }

@@ -9,8 +9,10 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.nio.AbstractNioChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -460,6 +462,14 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
       eventLoop().execute(() -> end("the connection was aborted"));
     } else {
       closeChannel();
+    }
+  }
+
+  /** Ends a connection for the other side without the event loop. From any thread. */
+  public static void hangUp(Channel open) throws IOException {
+    if (open.unsafe() instanceof AbstractNioChannel.NioUnsafe nio
+        && nio.ch() instanceof SocketChannel socket) {
+      socket.shutdownOutput().shutdownInput();
     }
   }
 

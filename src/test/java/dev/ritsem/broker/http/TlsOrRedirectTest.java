@@ -4,26 +4,66 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.security.TestCertificate;
+import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.transport.BoundedLog;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Queue;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.SubstituteLogger;
 
 @Tag("pre-merge")
 class TlsOrRedirectTest {
+  private final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
+  private final ManualClock clock = new ManualClock(0);
+  private final LongRounds rounds = new LongRounds(clock);
+
+  @Test
+  void slowReadsCountForTheAddress(@TempDir Path directory) throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+    server
+        .pipeline()
+        .addLast(
+            new SimpleChannelInboundHandler<ByteBuf>() {
+              @Override
+              protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+                clock.advanceMs(600);
+              }
+            });
+    SSLEngine engine = certificate.trusted().createSSLEngine();
+    engine.setUseClientMode(true);
+    EmbeddedChannel client = new EmbeddedChannel(new SslHandler(engine));
+    ChannelFuture unused = client.writeAndFlush(Unpooled.buffer().writeByte(1));
+    for (int i = 0; i < 3; i++) {
+      deliver(client, server);
+      deliver(server, client);
+    }
+
+    assertThat(rounds.culprits().contain(InetAddress.getLoopbackAddress().getHostAddress()))
+        .isTrue();
+    client.finishAndReleaseAll();
+    server.finishAndReleaseAll();
+  }
+
   @Test
   void aClientThatUpdatesKeysAndDoesNotReadIsDisconnected(@TempDir Path directory)
       throws Exception {
@@ -56,10 +96,17 @@ class TlsOrRedirectTest {
     }
 
     assertThat(updates).isEqualTo(101);
+    assertThat(logged)
+        .singleElement()
+        .satisfies(
+            line ->
+                assertThat(line.getArgumentArray()[0])
+                    .asString()
+                    .contains("Closing the connection from", "TLS key updates"));
     client.finishAndReleaseAll();
   }
 
-  private static EmbeddedChannel accepted(TestCertificate certificate) throws Exception {
+  private EmbeddedChannel accepted(TestCertificate certificate) throws Exception {
     Settings settings =
         NodeSettings.of(
             Map.of(
@@ -68,8 +115,9 @@ class TlsOrRedirectTest {
                 "ssl.provider", "SunJSSE",
                 "ssl.keystore.type", "PEM",
                 "ssl.keystore.location", certificate.pemFile().toString()));
-    HttpLogin login = HttpLogin.of(settings, (user, mechanism) -> null, new ManualClock(0));
-    return new EmbeddedChannel(new TlsOrRedirect(login)) {
+    HttpLogin login = HttpLogin.of(settings, (user, mechanism) -> null, clock);
+    BoundedLog log = new BoundedLog(new SubstituteLogger("http", logged, false), clock);
+    return new EmbeddedChannel(new TlsOrRedirect(login, rounds, log)) {
       @Override
       protected SocketAddress remoteAddress0() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.CapturedLog;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.protocol.RequestEncoder;
 import dev.ritsem.wire.transport.EventLoops;
+import io.netty.channel.EventLoop;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -40,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that make TLS hold memory. */
+/** Clients that make TLS hold memory or take time. */
 @Tag("pre-merge")
 @Timeout(120)
 class TlsMemoryTest {
@@ -145,11 +149,50 @@ class TlsMemoryTest {
     assertThat(server().counters().connectionsClosedFaulty()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void slowReadsBeforeALoginTakeTurns(boolean jdkEngine) throws Exception {
+    ManualClock clock = new ManualClock(0);
+    EventLoop loop = loops.group().next();
+    CompletableFuture<Long> firstRoundMs = new CompletableFuture<>();
+    start(
+        "SASL_SSL",
+        jdkEngine ? JDK_ENGINE : Map.of(),
+        clock,
+        () -> {
+          var unused =
+              loop.schedule(() -> firstRoundMs.complete(clock.nowMs()), 0, TimeUnit.NANOSECONDS);
+          clock.advanceMs(300);
+        });
+    for (int i = 0; i < 8; i++) {
+      connect(usual).startHandshake();
+    }
+
+    loop.submit(
+            () -> {
+              for (SSLSocket client : clients) {
+                sendRequest(client);
+              }
+              return true;
+            })
+        .get();
+
+    for (SSLSocket client : clients) {
+      readResponse(client);
+    }
+    assertThat(firstRoundMs.get()).isLessThan(1_000);
+  }
+
   private SocketServer server() {
     return Objects.requireNonNull(started);
   }
 
   private void start(String protocol, Map<String, String> more) throws Exception {
+    start(protocol, more, SystemClock.INSTANCE, () -> {});
+  }
+
+  private void start(String protocol, Map<String, String> more, Clock clock, Runnable onRequest)
+      throws Exception {
     Map<String, String> given = new HashMap<>(more);
     given.put("listeners", "TLS://127.0.0.1:0");
     given.put("listener.security.protocol.map", "TLS:" + protocol);
@@ -165,10 +208,7 @@ class TlsMemoryTest {
     Settings settings = NodeSettings.of(given);
     started =
         new SocketServer(
-            SocketServerSettings.of(settings),
-            loops,
-            new MemoryBudget(MEMORY_BYTES),
-            SystemClock.INSTANCE);
+            SocketServerSettings.of(settings), loops, new MemoryBudget(MEMORY_BYTES), clock);
     server().secure(settings, (user, mechanism) -> null);
     server().bind();
     server()
@@ -178,7 +218,10 @@ class TlsMemoryTest {
                     ApiKeys.API_VERSIONS,
                     HeldHandler.<ApiVersionsRequestData>answering(
                         ApiKeys.API_VERSIONS,
-                        (request, reply) -> reply.send(new ApiVersionsResponseData()))),
+                        (request, reply) -> {
+                          onRequest.run();
+                          reply.send(new ApiVersionsResponseData());
+                        })),
                 RequestServices.NONE));
   }
 
@@ -192,12 +235,20 @@ class TlsMemoryTest {
   }
 
   private static void ask(SSLSocket client) throws IOException {
+    sendRequest(client);
+    readResponse(client);
+  }
+
+  private static void sendRequest(SSLSocket client) throws IOException {
     ByteBuffer request =
         RequestEncoder.encode(
             ApiKeys.API_VERSIONS, (short) 0, 1, null, new ApiVersionsRequestData());
     byte[] frame = new byte[request.remaining()];
     request.get(frame);
     client.getOutputStream().write(frame);
+  }
+
+  private static void readResponse(SSLSocket client) throws IOException {
     DataInputStream responses = new DataInputStream(client.getInputStream());
     responses.readFully(new byte[responses.readInt()]);
   }

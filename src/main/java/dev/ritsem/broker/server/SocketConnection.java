@@ -23,7 +23,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +38,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -175,7 +173,8 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   void open(@Nullable ChannelHandler encryption, @Nullable ListenerSecurity security) {
     InetAddress client = remoteAddress();
     if (security != null && client != null) {
-      authentication.require(security.newExchange(client, this::tlsSession, parts.clock()));
+      authentication.require(
+          security.newExchange(client, () -> TlsNegotiation.sessionOf(channel), parts.clock()));
       connection.allowFrames(settings.saslRequestBytesMax());
     }
     connection.attach(channel, encryption);
@@ -213,11 +212,6 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
             upgraded
                 ? Optional.empty()
                 : Optional.of(account.isEmpty() ? network.toString() : account));
-  }
-
-  private Optional<SSLSession> tlsSession() {
-    return Optional.ofNullable(channel.pipeline().get(SslHandler.class))
-        .map(tls -> tls.engine().getSession());
   }
 
   private SharedBudget<String>.Claim claim(

@@ -5,6 +5,7 @@ import dev.ritsem.wire.transport.KeyUpdateLimit;
 import dev.ritsem.wire.transport.OpenSslEngineFactory;
 import dev.ritsem.wire.transport.SliceChunks;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
@@ -13,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -48,6 +50,12 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     this.security = security;
     this.blocking = blocking;
     this.connection = connection;
+  }
+
+  /** Empty for a connection without TLS. */
+  static Optional<SSLSession> sessionOf(Channel channel) {
+    return Optional.ofNullable(channel.pipeline().get(SslHandler.class))
+        .map(tls -> tls.engine().getSession());
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.ritsem.broker.registry;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.SchemaLimitException;
 import dev.ritsem.wire.schema.SchemaType;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,11 +112,15 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
 
   /** The content in the form in which it is stored and compared. */
   SchemaContent stored(ParsedSchema parsed, boolean normalize) {
-    return new SchemaContent(
-        parsed.type().name(),
-        normalize ? parsed.normalizedText() : parsed.canonicalText(),
-        content.references(),
-        content.metadata(),
-        content.ruleSet());
+    try {
+      return new SchemaContent(
+          parsed.type().name(),
+          normalize ? parsed.normalizedText() : parsed.canonicalText(),
+          content.references(),
+          content.metadata(),
+          content.ruleSet());
+    } catch (SchemaLimitException e) {
+      throw RegistryException.badSchema(String.valueOf(e.getMessage()));
+    }
   }
 }

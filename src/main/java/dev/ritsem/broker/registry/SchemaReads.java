@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.broker.registry.SchemaIds.Registered;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RegistryReply;
+import dev.ritsem.wire.schema.SchemaLimitException;
 import dev.ritsem.wire.schema.SchemaType;
 import java.util.List;
 import java.util.Locale;
@@ -202,11 +203,15 @@ final class SchemaReads {
   }
 
   private static String text(RegistrySession session, String context, SchemaContent content) {
-    return session
-        .call()
-        .parameter(FORMAT)
-        .map(format -> new SchemaReader(session.state()).read(context, content).text(format))
-        .orElse(content.text());
+    try {
+      return session
+          .call()
+          .parameter(FORMAT)
+          .map(format -> new SchemaReader(session.state()).read(context, content).text(format))
+          .orElse(content.text());
+    } catch (SchemaLimitException e) {
+      throw RegistryException.badSchema(String.valueOf(e.getMessage()));
+    }
   }
 
   private static String contextOf(Registered registered) {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.registry;
 
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.SchemaLimitException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -59,8 +60,8 @@ record VersionSearch(
     try {
       return parsed.standsFor(
           new SchemaReader(session.state()).read(version), normalize, sameReferences);
-    } catch (RegistryException e) {
-      // A text that cannot be read is another one.
+    } catch (RegistryException | SchemaLimitException e) {
+      // A text that cannot be read or normalized is another one.
       return false;
     }
   }

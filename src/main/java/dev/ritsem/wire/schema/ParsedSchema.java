@@ -25,6 +25,8 @@ public interface ParsedSchema {
   /**
    * The canonical text, with everything in a fixed order whose order has no meaning. Registries use
    * it if a client asks for it with {@code normalize=true}.
+   *
+   * @throws SchemaLimitException if it would be too long
    */
   String normalizedText();
 
@@ -34,6 +36,7 @@ public interface ParsedSchema {
    * @param format {@code resolved}: an Avro schema with its references written out. {@code
    *     serialized}: the base64 of a Protobuf file's {@code FileDescriptorProto}. Others give the
    *     canonical text, as in Confluent's registry
+   * @throws SchemaLimitException if it would be too long
    */
   String text(String format);
 
@@ -51,6 +54,7 @@ public interface ParsedSchema {
    *
    * @param normalize whether differences without a meaning are ignored
    * @param sameReferences whether both name the same references; if not, this one names none
+   * @throws SchemaLimitException if a normalized text would be too long
    */
   default boolean standsFor(ParsedSchema stored, boolean normalize, boolean sameReferences) {
     return sameReferences

@@ -44,6 +44,9 @@ final class ProtobufBudget {
   /** Texts are copied as they are joined. */
   private static final int BYTES_PER_NAME_CHARACTER = 4;
 
+  /** Each value of an option becomes an element and a line of the text. */
+  private static final int OPTION_VALUE_BYTES = 250;
+
   /** A Value, its ListValue, and the first element. */
   private static final int MESSAGES_PER_LIST = 3;
 
@@ -55,6 +58,7 @@ final class ProtobufBudget {
   private final long bytesMax;
   private long bytes;
   private boolean countsNames;
+  private boolean isInOptions;
 
   /** What a message has so far. All occurrences of a singular field are merged into one message. */
   private static final class Merged {
@@ -92,7 +96,7 @@ final class ProtobufBudget {
   }
 
   /**
-   * For a message that becomes a text, in which each value repeats the names of its field and
+   * For a descriptor that becomes a text, in which each value repeats the names of its field and
    * constant.
    */
   ProtobufBudget countingNames() {
@@ -179,6 +183,8 @@ final class ProtobufBudget {
       throw new SchemaLimitException(
           "the value is nested more than %s levels deep".formatted(DEPTH_MAX));
     }
+    boolean wasInOptions = isInOptions;
+    isInOptions |= type.getName().endsWith("Options");
     add(sizeOf(type) + MESSAGE_BYTES * merged.unknownFields);
     Any.Builder any = type.equals(Any.getDescriptor()) ? merged.any : null;
     Set<FieldDescriptor> missing = required(type);
@@ -231,6 +237,7 @@ final class ProtobufBudget {
         add(field.isPackable() ? (long) SCALAR_BYTES * length : SCALAR_BYTES + length);
       }
     }
+    isInOptions = wasInOptions;
     if (any != null) {
       addPacked(any.build(), depth);
     }
@@ -241,7 +248,10 @@ final class ProtobufBudget {
   private void addNames(FieldDescriptor field, long values) {
     if (countsNames) {
       String name = field.isExtension() ? field.getFullName() : field.getName();
-      add(values * BYTES_PER_NAME_CHARACTER * name.length());
+      add(
+          values
+              * ((isInOptions ? OPTION_VALUE_BYTES : 0)
+                  + BYTES_PER_NAME_CHARACTER * name.length()));
     }
   }
 

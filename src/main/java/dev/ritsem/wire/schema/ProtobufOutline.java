@@ -7,6 +7,7 @@ import com.squareup.wire.schema.internal.parser.FieldElement;
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.OneOfElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
+import com.squareup.wire.schema.internal.parser.ReservedElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import java.util.List;
@@ -172,12 +173,25 @@ final class ProtobufOutline {
     return type instanceof EnumElement constants ? constants.getConstants().size() : 0;
   }
 
+  private static long reserved(List<ReservedElement> statements) {
+    return statements.stream().mapToLong(one -> one.getValues().size()).sum();
+  }
+
+  private static long ranges(TypeElement type) {
+    if (type instanceof MessageElement message) {
+      return reserved(message.getReserveds())
+          + message.getExtensions().stream().mapToLong(one -> one.getValues().size()).sum();
+    }
+    return type instanceof EnumElement constants ? reserved(constants.getReserveds()) : 0;
+  }
+
   private static void check(String outer, List<? extends TypeElement> types, SchemaNames names)
       throws InvalidSchemaException {
     for (TypeElement type : types) {
       String name = names.checked(outer + '.' + type.getName());
       names.count(name.length() * members(type));
       checkNames(type, names);
+      names.countRanges(ranges(type));
       if (type instanceof EnumElement constants
           && constants.getConstants().size() > CONSTANTS_MAX) {
         throw new InvalidSchemaException(
@@ -187,13 +201,10 @@ final class ProtobufOutline {
                 type.getName(),
                 CONSTANTS_MAX));
       }
-      if (type instanceof MessageElement message) {
-        long reserved =
-            message.getReserveds().stream().mapToLong(one -> one.getValues().size()).sum();
-        if (reserved * message.getFields().size() > RESERVED_MAX) {
-          throw new InvalidSchemaException(
-              "the message %s has too many reserved names and numbers".formatted(type.getName()));
-        }
+      if (type instanceof MessageElement message
+          && reserved(message.getReserveds()) * message.getFields().size() > RESERVED_MAX) {
+        throw new InvalidSchemaException(
+            "the message %s has too many reserved names and numbers".formatted(type.getName()));
       }
       check(name, type.getNestedTypes(), names);
     }

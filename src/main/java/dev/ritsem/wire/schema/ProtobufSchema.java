@@ -58,6 +58,7 @@ final class ProtobufSchema implements ParsedSchema {
       for (ProtoFileElement source : sources.values()) {
         ProtobufOutline.check(source, sources.size(), names);
       }
+      this.canonicalText = ProtobufText.canonical(element);
       this.linked =
           new Linker(new KnownProtoFiles(), ProtobufErrors.boundedCollector(), true, false)
               .link(sources.values().stream().map(ProtoFile.Companion::get).toList());
@@ -67,7 +68,6 @@ final class ProtobufSchema implements ParsedSchema {
     }
     this.file = Objects.requireNonNull(linked.protoFile(path));
     this.values = new ProtobufValues(compiled);
-    this.canonicalText = ProtobufText.canonical(element);
     this.isFromDescriptor = isFromDescriptor;
     this.expandedBytes = names.sizeInBytes() + FILE_BYTES * sources.size() + canonicalText.length();
   }

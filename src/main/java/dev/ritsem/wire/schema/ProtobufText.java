@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a file of Protobuf as Confluent's registry does: without comments, messages before enums,
- * and fields by number.
+ * and fields by number. Throws a {@link SchemaLimitException} once the text is too long:
+ * indentation can make it a hundred times as long as its source.
  */
 final class ProtobufText {
   private static final int TAG_MAX = 536_870_911;
@@ -60,11 +61,14 @@ final class ProtobufText {
     if (file.getPackageName() != null) {
       line("package " + file.getPackageName() + ";");
     }
-    List<String> imports = new ArrayList<>();
-    sorted(file.getImports()).forEach(path -> imports.add("import \"" + path + "\";"));
-    sorted(file.getPublicImports()).forEach(path -> imports.add("import public \"" + path + "\";"));
-    sorted(file.getWeakImports()).forEach(path -> imports.add("import weak \"" + path + "\";"));
-    paragraph(imports);
+    if (!file.getImports().isEmpty()
+        || !file.getPublicImports().isEmpty()
+        || !file.getWeakImports().isEmpty()) {
+      text.append('\n');
+    }
+    sorted(file.getImports()).forEach(path -> line("import \"" + path + "\";"));
+    sorted(file.getPublicImports()).forEach(path -> line("import public \"" + path + "\";"));
+    sorted(file.getWeakImports()).forEach(path -> line("import weak \"" + path + "\";"));
     paragraph(declarations(file.getOptions()));
     if (!file.getTypes().isEmpty()
         || !file.getExtendDeclarations().isEmpty()
@@ -309,5 +313,12 @@ final class ProtobufText {
 
   private void line(String content) {
     text.append("  ".repeat(depth)).append(content).append('\n');
+    if (text.length() > SchemaType.TOTAL_LENGTH_MAX) {
+      throw new SchemaLimitException(
+          String.format(
+              Locale.ROOT,
+              "it has more than %,d characters when formatted",
+              SchemaType.TOTAL_LENGTH_MAX));
+    }
   }
 }

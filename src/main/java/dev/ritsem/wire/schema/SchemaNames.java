@@ -15,6 +15,9 @@ final class SchemaNames {
   /** The libraries keep two copies, or one with two bytes for a character. */
   private static final int BYTES_PER_CHARACTER = 2;
 
+  /** A range of Protobuf takes as much memory as a name of this length. */
+  private static final int CHARACTERS_PER_RANGE = 100;
+
   private long characters;
 
   /** Counts names before a library creates them. */
@@ -24,6 +27,14 @@ final class SchemaNames {
       throw new InvalidSchemaException(
           String.format(
               Locale.ROOT, "its fully qualified names exceed %,d characters in total", TOTAL_MAX));
+    }
+  }
+
+  /** Counts the values of Protobuf's {@code reserved} and {@code extensions}. */
+  void countRanges(long ranges) throws InvalidSchemaException {
+    characters += CHARACTERS_PER_RANGE * ranges;
+    if (characters > TOTAL_MAX) {
+      throw new InvalidSchemaException("it has too many ranges in 'reserved' and 'extensions'");
     }
   }
 

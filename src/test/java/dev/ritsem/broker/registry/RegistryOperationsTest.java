@@ -93,6 +93,39 @@ class RegistryOperationsTest {
   }
 
   @Test
+  void aHugeNormalizedFormIsRefusedAndDoesNotBlockItsSubject() {
+    String versions = "/subjects/rides-value/versions";
+    String begin = "message A {".repeat(100);
+    String end = "}".repeat(100);
+    String ranges = protobuf(begin + "extensions " + "1,".repeat(30_000) + "1;" + end);
+
+    assertThat(registry.post(versions + "?normalize=true", ranges))
+        .startsWith("422 ")
+        .contains("when formatted");
+    assertThat(registry.post(versions, ranges)).startsWith("200 ");
+    assertThat(registry.post(versions + "?normalize=true", protobuf(begin + end)))
+        .contains("\"version\":2");
+  }
+
+  @Test
+  void aHugeSerializedFormIsRefused() {
+    String schema =
+        """
+        import "google/protobuf/descriptor.proto";
+        extend google.protobuf.FileOptions { repeated int32 %s = 1000; }
+        option (%<s) = [%s0];"""
+            .formatted("a".repeat(900), "0,".repeat(5_000));
+
+    assertThat(registry.post("/subjects/rides-value/versions", protobuf(schema)))
+        .startsWith("200 ");
+    assertThat(registry.get("/schemas/ids/1?format=serialized")).startsWith("422 ");
+  }
+
+  private static String protobuf(String schema) {
+    return "{\"schemaType\":\"PROTOBUF\"," + RegistryInMemory.body(schema).substring(1);
+  }
+
+  @Test
   void aRecordWhoseTreeWouldFillTheHeapIsSkipped() {
     registry.append(
         "{\"keytype\":\"CONFIG\",\"subject\":null,\"magic\":0}",

@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.UnknownFieldSet;
 import java.nio.ByteBuffer;
@@ -106,6 +107,18 @@ class SchemaLimitsTest {
             "a descriptor with many maps of one type",
             descriptorWithMaps(),
             "fully qualified names"),
+        protobuf(
+            "a descriptor with a packed option",
+            descriptorWithPackedOption(),
+            "the value would take more than"),
+        protobuf(
+            "many indented lines",
+            nested("message A {", "reserved 1;".repeat(30_000), "}", 100),
+            "4,000,000 characters when formatted"),
+        protobuf("many extension ranges", manyRanges("message M { extensions"), "too many ranges"),
+        protobuf("many reserved numbers", manyRanges("message M { reserved"), "too many ranges"),
+        protobuf(
+            "many reserved constants", manyRanges("enum E { A = 0; reserved"), "too many ranges"),
         protobuf(
             "a long option name",
             "option (x)%s = 1;".formatted(".o".repeat(20_000)),
@@ -253,9 +266,47 @@ class SchemaLimitsTest {
     for (int i = 1; i <= 5_000; i++) {
       message.addFieldBuilder().setName("f" + i).setNumber(i).setTypeName("E");
     }
-    return Base64.getEncoder()
-        .encodeToString(
-            FileDescriptorProto.newBuilder().addMessageType(message).build().toByteArray());
+    return base64(FileDescriptorProto.newBuilder().addMessageType(message));
+  }
+
+  private static String manyRanges(String begin) {
+    return "%s %s; }".formatted(begin, each(150_000, i -> "1"));
+  }
+
+  private static String descriptorWithPackedOption() {
+    FileDescriptorProto.Builder file =
+        FileDescriptorProto.newBuilder().addDependency("google/protobuf/descriptor.proto");
+    file.addExtensionBuilder()
+        .setExtendee(".google.protobuf.MessageOptions")
+        .setLabel(FieldDescriptorProto.Label.LABEL_REPEATED)
+        .setType(FieldDescriptorProto.Type.TYPE_INT32)
+        .setName("a")
+        .setNumber(1000);
+    UnknownFieldSet.Field zeros =
+        UnknownFieldSet.Field.newBuilder()
+            .addLengthDelimited(ByteString.copyFrom(new byte[200_000]))
+            .build();
+    file.addMessageTypeBuilder()
+        .setName("M")
+        .getOptionsBuilder()
+        .setUnknownFields(UnknownFieldSet.newBuilder().addField(1000, zeros).build());
+    return base64(file);
+  }
+
+  @Test
+  void sourcePositionsInADescriptorDoNotCountAsOptions() throws Exception {
+    FileDescriptorProto.Builder file = FileDescriptorProto.newBuilder();
+    file.addMessageTypeBuilder().setName("M").getOptionsBuilder().setDeprecated(true);
+    file.getSourceCodeInfoBuilder()
+        .addLocationBuilder()
+        .addAllPath(Collections.nCopies(200_000, 0));
+
+    assertThat(SchemaType.PROTOBUF.parse(base64(file), List.of()).canonicalText())
+        .contains("message M");
+  }
+
+  private static String base64(FileDescriptorProto.Builder file) {
+    return Base64.getEncoder().encodeToString(file.build().toByteArray());
   }
 
   @Test

@@ -44,7 +44,7 @@ public final class KeyIndex implements LogAttachment {
   /** A query that would have to read more from the log fails, and {@link #maintain} continues. */
   static final int QUERY_RUNS_MAX = 4;
 
-  /** An operation begins no further batch after so many decompressed bytes. */
+  /** An operation begins no further batch after so many bytes, stored or decompressed. */
   private static final int STEP_BYTES_MAX = QUERY_RUNS_MAX * RUN_BYTES_MAX;
 
   static final int PAGE_RECORDS_MAX = 1000;
@@ -255,7 +255,7 @@ public final class KeyIndex implements LogAttachment {
     runs.merge();
   }
 
-  /** Returns their decompressed bytes. */
+  /** Returns their bytes, stored or decompressed, whichever is more for each. */
   private long addNextBatches(LogView view) throws IOException {
     if (tailSize() == 0) {
       tailBytes = 0;
@@ -293,7 +293,7 @@ public final class KeyIndex implements LogAttachment {
               addBlanks(entries, record.offset());
               entries.add(KeyEntry.of(record));
             });
-        tailBytes += RecordBatch.HEADER_BYTES + records.readBytes();
+        tailBytes += Math.max(batch.sizeInBytes(), RecordBatch.HEADER_BYTES + records.readBytes());
       }
       addBlanks(entries, batch.nextOffset());
     }

@@ -25,6 +25,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -124,6 +125,34 @@ class KeyIndexTest extends LogFixture {
 
     assertThatThrownBy(() -> read("a", 0, 0, false)).hasMessageContaining("is being rebuilt");
     assertThat(read("a", 0, 0, false).lastSequence()).isEqualTo(40);
+  }
+
+  @Test
+  void aQueryEndsAfterFewLargeBatchesThatInflateToLittle() {
+    log.reconfigure(config.with(TopicSettings.SEGMENT_BYTES, 1 << 20));
+    for (int i = 1; i <= 10; i++) {
+      ByteBuffer gzip =
+          KeyedBatches.of(
+              new BatchBuilder(Compression.GZIP), NOW_MS, List.of(new Numbered("a", i)));
+      log.appendAsLeader(KeyedBatches.validated(withEmptyBlocks(gzip, 200_000)), 0);
+    }
+    log.advanceHighWatermark(10);
+
+    assertThatThrownBy(() -> read("a", 0, 0, false)).hasMessageContaining("is being rebuilt");
+    assertThat(read("a", 0, 0, false).lastSequence()).isEqualTo(10);
+    assertThat(runFiles()).isNotEmpty();
+  }
+
+  private static ByteBuffer withEmptyBlocks(ByteBuffer gzip, int count) {
+    byte[] block = {0, 0, 0, -1, -1};
+    int headers = RecordBatch.HEADER_BYTES + 10;
+    ByteBuffer padded = ByteBuffer.allocate(gzip.remaining() + count * block.length);
+    padded.put(gzip.slice(0, headers));
+    IntStream.range(0, count).forEach(i -> padded.put(block));
+    padded.put(gzip.position(headers)).flip();
+    padded.putInt(RecordBatch.LENGTH_AT, padded.limit() - RecordBatch.PARTITION_LEADER_EPOCH_AT);
+    RecordBatch.at(padded, 0).writeCrc();
+    return padded;
   }
 
   @Test

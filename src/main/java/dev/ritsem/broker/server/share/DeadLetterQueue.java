@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.TimeSlice;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.log.read.LogRead;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.RetriableException;
@@ -46,6 +48,9 @@ public final class DeadLetterQueue {
 
   /** Bytes of copied records after which a batch is complete. */
   private static final long COPY_BYTES_MAX = 512 * 1024;
+
+  /** After this time, no further records are read for a batch. */
+  private static final long READING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The headers of a letter, without the name of the group. */
   private static final long LETTER_BYTES = 600;
@@ -191,20 +196,21 @@ public final class DeadLetterQueue {
 
   /**
    * The first records, as many as fit in a batch; deleted ones have an empty copy. Ends before one
-   * that has to be downloaded from the remote storage, and when too much was decompressed.
+   * that has to be downloaded from the remote storage, and when the reading has cost too much.
    */
-  private static Map<Long, Copy> copies(
+  private Map<Long, Copy> copies(
       Partition source, List<GivenUpRecord> letters, long recordBytesMax) {
     LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
     Map<Long, Copy> copies = new HashMap<>();
     Map<Long, Copy> read = new HashMap<>();
     Set<Long> wanted = letters.stream().map(GivenUpRecord::offset).collect(Collectors.toSet());
     DecompressedBytes decompressed = new DecompressedBytes();
+    TimeSlice time = new TimeSlice(clock, READING_NANOS_MAX);
     long bytes = 0;
     for (GivenUpRecord letter : letters) {
       if (!read.containsKey(letter.offset()) && letter.offset() >= log.logStartOffset()) {
         read =
-            decompressed.areTooMany()
+            decompressed.areTooMany() || (!copies.isEmpty() && time.isOver())
                 ? null
                 : wantedAt(log, letter.offset(), wanted, recordBytesMax, decompressed);
         if (read == null) {

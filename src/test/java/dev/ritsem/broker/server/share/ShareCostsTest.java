@@ -476,6 +476,17 @@ class ShareCostsTest {
   }
 
   @Test
+  void aBatchOfDeadLettersEndsWhenItsReadingIsSlow() {
+    IntStream.range(0, 6).forEach(i -> log.append(Compression.GZIP, 1));
+    readMs = 60;
+
+    rejectUpTo(5);
+
+    assertThat(reads).isEqualTo(2);
+    assertThat(RecordBatch.at(letters.get(0), 0).recordsCount()).isEqualTo(2);
+  }
+
+  @Test
   void aLargeDeadLetterTakesNoMoreThanIsCharged() {
     int bytes = 4 << 20;
     log.append(Compression.ZSTD, bytes);

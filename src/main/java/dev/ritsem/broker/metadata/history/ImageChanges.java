@@ -24,7 +24,9 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.metadata.voter.VotersImage;
 import dev.ritsem.wire.calls.RecordedChange;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +54,8 @@ public final class ImageChanges {
   /** That the client has caused; none if the changes have several causes. */
   private final List<MetadataEvent> events;
 
-  private final List<RecordedChange> changes = new ArrayList<>();
+  /** The latest, as many as the history keeps: one request can reset the configs of all topics. */
+  private final Deque<RecordedChange> changes = new ArrayDeque<>();
 
   /** Changes of suspect logs by their text, then by partition. */
   private final Map<String, Map<String, Change>> damage = new TreeMap<>();
@@ -71,7 +74,7 @@ public final class ImageChanges {
   }
 
   /**
-   * The changes that led from one image to a later one.
+   * The latest changes that led from one image to a later one.
    *
    * @param settings of brokers, some of which are secrets
    */
@@ -85,7 +88,7 @@ public final class ImageChanges {
       found.topics(topicsBefore, topics);
     }
     found.addDamage();
-    return found.changes;
+    return List.copyOf(found.changes);
   }
 
   /**
@@ -118,7 +121,7 @@ public final class ImageChanges {
       found.topic(TopicsImage.of(before).find(id), TopicsImage.of(image).find(id), new TreeMap<>());
     }
     found.addDamage();
-    return found.changes;
+    return List.copyOf(found.changes);
   }
 
   private void recovery(TopicsImage before, TopicEvent.PartitionChange change) {
@@ -172,6 +175,9 @@ public final class ImageChanges {
   }
 
   private void add(String kind, String subject, String text) {
+    if (changes.size() == HistoryImage.KEPT) {
+      changes.remove();
+    }
     changes.add(new RecordedChange(version, nowMs, kind, subject, text, client));
   }
 

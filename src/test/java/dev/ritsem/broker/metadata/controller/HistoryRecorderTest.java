@@ -15,6 +15,8 @@ import dev.ritsem.broker.metadata.history.ChangesRecorded;
 import dev.ritsem.broker.metadata.history.HistoryImage;
 import dev.ritsem.broker.metadata.history.HistoryRecorder;
 import dev.ritsem.broker.metadata.history.HistoryRequest.RecordChanges;
+import dev.ritsem.broker.metadata.history.ImageChanges;
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.LogReport;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.PartitionRef;
@@ -79,6 +81,20 @@ class HistoryRecorderTest {
     }
 
     assertThat(waiting).last().extracting(RecordedChange::subject).isEqualTo("t12300");
+  }
+
+  /** One small request can reset all configs of thousands of topics. */
+  @Test
+  void aComparisonCollectsNoMoreChangesThanTheHistoryKeeps() {
+    ClusterImage before = cluster.image;
+    for (int i = 0; i < 1_100; i++) {
+      cluster.assigned("t" + i, 0);
+    }
+
+    assertThat(
+            ImageChanges.between(
+                before, cluster.image, 0, new DynamicBrokerSettings(LogSettings.all())))
+        .hasSize(1_000);
   }
 
   @Test

@@ -56,6 +56,9 @@ public final class LogOutput {
   private static final List<String> REPORTED =
       List.of("akka.io.TcpListener", "org.apache.kafka.clients.admin.internals");
 
+  /** Warns of each odd field in a schema, so any user could flood the log. */
+  private static final String AVRO = "org.apache.avro";
+
   private LogOutput() {}
 
   /** The form of a line. */
@@ -167,13 +170,14 @@ public final class LogOutput {
     return encoder;
   }
 
-  private static void attach(LoggerContext context, Appender<ILoggingEvent> appender, Level level) {
+  static void attach(LoggerContext context, Appender<ILoggingEvent> appender, Level level) {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     root.addAppender(appender);
     Level quiet = level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN;
     QUIET.forEach(name -> context.getLogger(name).setLevel(quiet));
     REPETITIVE.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+    context.getLogger(AVRO).setLevel(Level.ERROR);
     REPORTED.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
   }
 }

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -38,6 +39,13 @@ class LogOutputTest {
     assertThat(event.path("loggerName").asText()).isEqualTo("dev.ritsem.Example");
     assertThat(event.path("formattedMessage").asText()).isEqualTo("Broker 3 said \"no\nmore\"");
     assertThat(event.path("throwable").path("message").asText()).isEqualTo("Broken\npipe");
+  }
+
+  @Test
+  void aUsersSchemaCannotFloodTheLogWithAvrosWarnings() {
+    LogOutput.attach(context, new ListAppender<>(), Level.INFO);
+
+    assertThat(context.getLogger("org.apache.avro.Schema").isWarnEnabled()).isFalse();
   }
 
   @Test

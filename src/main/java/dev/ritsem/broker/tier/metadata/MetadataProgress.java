@@ -8,11 +8,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>User partitions can be assigned when the records about them were passed long ago. So a
  * partition of the topic has up to two cursors: one at its end, and one that begins again for the
- * new user partitions. When the second has caught up, they become one.
+ * new user partitions. When the second has caught up, they become one. User partitions that are
+ * assigned meanwhile wait for the next pass, so that each pass ends.
  */
 final class MetadataProgress {
   /** The state of partitions that are read for the first time. */
@@ -80,6 +84,12 @@ final class MetadataProgress {
   private final Map<TopicIdPartition, TrackedPartition> tracked = new HashMap<>();
   private final Map<Phase, Map<Integer, Cursor>> phases = new EnumMap<>(Phase.class);
 
+  /** By partition, the cursors that begin when the one that is behind has ended. */
+  private final Map<Integer, Cursor> queued = new HashMap<>();
+
+  /** Those with writes that wait for being read. */
+  private final Set<TrackedPartition> writing = new HashSet<>();
+
   /** Null before the topic exists. */
   private @Nullable TopicId topic;
 
@@ -118,6 +128,7 @@ final class MetadataProgress {
     topic = id;
     partitions = count;
     phases.values().forEach(Map::clear);
+    queued.clear();
     tracked.values().forEach(TrackedPartition::restart);
     place(tracked.values());
     return replaced;
@@ -150,14 +161,28 @@ final class MetadataProgress {
     byPartition.forEach(this::begin);
   }
 
-  /** Starts at the beginning; an older cursor that is behind gives its members to the new one. */
+  /** Starts at the beginning, as soon as no other cursor of the partition is behind. */
   private void begin(int partition, Collection<TrackedPartition> members) {
-    Cursor cursor = new Cursor(partition);
-    Cursor older = phase(Phase.BEHIND).put(partition, cursor);
-    if (older != null) {
-      cursor.members.putAll(older.members);
-    }
+    Cursor cursor = queued.computeIfAbsent(partition, Cursor::new);
     members.forEach(member -> cursor.members.put(member.id(), member));
+    beginQueued(partition);
+  }
+
+  private void beginQueued(int partition) {
+    phase(Phase.BEHIND).computeIfAbsent(partition, queued::remove);
+  }
+
+  /** Null before the topic exists. */
+  private @Nullable Cursor cursorOf(TopicIdPartition id) {
+    if (partitions == 0) {
+      return null;
+    }
+    int partition = MetadataTopic.partitionOf(id, partitions);
+    return Stream.of(phase(Phase.CURRENT), phase(Phase.BEHIND), queued)
+        .map(cursors -> cursors.get(partition))
+        .filter(cursor -> cursor != null && cursor.members.containsKey(id))
+        .findFirst()
+        .orElse(null);
   }
 
   /**
@@ -171,7 +196,8 @@ final class MetadataProgress {
       TrackedPartition stopped = tracked.remove(id);
       if (stopped != null) {
         left.addAll(stopped.stop());
-        phases.values().forEach(phase -> phase.values().removeIf(cursor -> isLast(cursor, id)));
+        writing.remove(stopped);
+        leave(id);
       }
     }
     return left;
@@ -191,8 +217,13 @@ final class MetadataProgress {
     return left;
   }
 
-  private static boolean isLast(Cursor cursor, TopicIdPartition id) {
-    return cursor.members.remove(id) != null && cursor.members.isEmpty();
+  private void leave(TopicIdPartition id) {
+    Cursor cursor = cursorOf(id);
+    if (cursor != null && cursor.members.remove(id) != null && cursor.members.isEmpty()) {
+      phases.values().forEach(phase -> phase.remove(cursor.partition, cursor));
+      queued.remove(cursor.partition, cursor);
+      beginQueued(cursor.partition);
+    }
   }
 
   /** The cursors of a phase that may be read now. */
@@ -261,7 +292,12 @@ final class MetadataProgress {
       }
     }
     List<CompletableFuture<Void>> visible = new ArrayList<>();
-    cursor.members.values().forEach(member -> visible.addAll(member.readTo(next)));
+    for (TrackedPartition writer : writing) {
+      if (cursor.members.containsKey(writer.id())) {
+        visible.addAll(writer.readTo(next));
+      }
+    }
+    writing.removeIf(writer -> !writer.hasWrites());
     cursor.next = next;
     cursor.lastEpoch = epoch;
     if (phase == Phase.BEHIND) {
@@ -277,7 +313,11 @@ final class MetadataProgress {
       return;
     }
     phase(Phase.BEHIND).remove(cursor.partition);
-    cursor.members.values().forEach(TrackedPartition::markReady);
+    beginQueued(cursor.partition);
+    for (TrackedPartition member : cursor.members.values()) {
+      member.passed(cursor.next);
+      member.markReady();
+    }
     if (current == null) {
       phase(Phase.CURRENT).put(cursor.partition, cursor);
     } else {
@@ -308,6 +348,11 @@ final class MetadataProgress {
     if (phase != null) {
       phase(phase).remove(cursor.partition);
       cursor.members.values().forEach(TrackedPartition::restart);
+      Cursor behind = phase(Phase.BEHIND).remove(cursor.partition);
+      if (behind != null) {
+        behind.members.values().forEach(member -> member.passed(behind.next));
+        cursor.members.putAll(behind.members);
+      }
       begin(cursor.partition, cursor.members.values());
       Cursor begun = phase(Phase.BEHIND).get(cursor.partition);
       if (begun != null) {
@@ -320,7 +365,15 @@ final class MetadataProgress {
   /** Completes when a record was applied; at once if this node does not need the partition. */
   synchronized CompletableFuture<Void> whenRead(TopicIdPartition id, long offset) {
     TrackedPartition partition = tracked.get(id);
-    return partition == null ? CompletableFuture.completedFuture(null) : partition.whenRead(offset);
+    if (partition == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Cursor cursor = cursorOf(id);
+    if (cursor != null) {
+      partition.passed(cursor.next);
+    }
+    writing.add(partition);
+    return partition.whenRead(offset);
   }
 
   /** The segments of a partition that is ready. */
@@ -352,7 +405,8 @@ final class MetadataProgress {
   synchronized Optional<String> waitsFor(TopicIdPartition id) {
     for (Phase phase : Phase.values()) {
       for (Cursor cursor : phase(phase).values()) {
-        if (cursor.members.containsKey(id)) {
+        Cursor after = phase == Phase.BEHIND ? queued.get(cursor.partition) : null;
+        if (cursor.members.containsKey(id) || (after != null && after.members.containsKey(id))) {
           String problem = problem(phase, cursor);
           return problem == null
               ? Optional.empty()

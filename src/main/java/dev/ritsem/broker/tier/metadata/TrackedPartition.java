@@ -21,7 +21,9 @@ final class TrackedPartition {
 
   private PartitionSegments segments = new PartitionSegments();
 
-  /** Records of the metadata topic below this offset are in the segments. */
+  /**
+   * Records of the metadata topic below this offset are in the segments. Its cursor may be further.
+   */
   private long next;
 
   private boolean ready;
@@ -60,13 +62,22 @@ final class TrackedPartition {
     }
   }
 
+  /** Notes that all records below an offset were applied. */
+  void passed(long offset) {
+    next = Math.max(next, offset);
+  }
+
+  boolean hasWrites() {
+    return !waiting.isEmpty();
+  }
+
   /**
-   * Notes that all records below an offset were applied.
+   * Like {@link #passed}.
    *
    * @return the writes that are visible now
    */
   List<CompletableFuture<Void>> readTo(long offset) {
-    next = Math.max(next, offset);
+    passed(offset);
     List<CompletableFuture<Void>> visible = new ArrayList<>();
     while (!waiting.isEmpty() && waiting.element().offset() < next) {
       visible.add(waiting.remove().read());

@@ -110,6 +110,40 @@ class MetadataProgressTest {
   }
 
   @Test
+  void aNewPartitionWaitsForTheNextPass() {
+    TopicIdPartition added = new TopicIdPartition(ORDERS.topicId(), 99, ORDERS.topic());
+    progress.assign(Set.of(ORDERS));
+    progress.setTopic(new TopicId(1, 1), 1);
+    Position first = position(Phase.BEHIND);
+    progress.located(first.cursor(), 0, 2);
+    progress.read(first.cursor(), 0, List.of(new OffsetMetadata(0, segment)), 1, 0);
+
+    progress.assign(Set.of(added));
+    progress.read(first.cursor(), 1, List.of(), 2, 0);
+
+    assertThat(progress.segments(ORDERS)).isPresent();
+    assertThat(progress.segments(added)).isEmpty();
+    Position second = position(Phase.BEHIND);
+    progress.located(second.cursor(), 0, 2);
+    progress.read(second.cursor(), 0, List.of(), 2, 0);
+    assertThat(progress.segments(added)).isPresent();
+  }
+
+  @Test
+  void theNextPassBeginsWhenNobodyNeedsTheRunningOne() {
+    TopicIdPartition added = new TopicIdPartition(ORDERS.topicId(), 99, ORDERS.topic());
+    progress.assign(Set.of(ORDERS));
+    progress.setTopic(new TopicId(1, 1), 1);
+    progress.assign(Set.of(added));
+    assertThat(progress.waitsFor(added)).isPresent();
+
+    progress.stop(Set.of(ORDERS));
+    progress.located(position(Phase.BEHIND).cursor(), 0, 0);
+
+    assertThat(progress.segments(added)).isPresent();
+  }
+
+  @Test
   void longHistoriesAreReadOneAfterTheOther() {
     MetadataProgress small = new MetadataProgress(0);
     small.assign(

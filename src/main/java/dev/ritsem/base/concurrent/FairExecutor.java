@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,8 @@ public final class FairExecutor {
   private static final int FADING_PART = 8;
 
   private final Executor target;
-  private final int parallelismMax;
+  private final IntSupplier parallelismMax;
+  private final int deferredMax;
   private final Comparator<Place> order;
 
   /** Null if tasks are not timed. */
@@ -95,14 +97,19 @@ public final class FairExecutor {
    * @param parallelismMax how many tasks run at the same time
    */
   public FairExecutor(Executor target, int parallelismMax) {
-    this(target, parallelismMax, NEWEST_FIRST, null);
+    this(target, () -> parallelismMax, Integer.MAX_VALUE, NEWEST_FIRST, null);
   }
 
   private FairExecutor(
-      Executor target, int parallelismMax, Comparator<Place> order, @Nullable LongSupplier nanos) {
+      Executor target,
+      IntSupplier parallelismMax,
+      int deferredMax,
+      Comparator<Place> order,
+      @Nullable LongSupplier nanos) {
     this.nanos = nanos;
     this.target = target;
     this.parallelismMax = parallelismMax;
+    this.deferredMax = deferredMax;
     this.order =
         Comparator.<Place, Boolean>comparing(place -> !place.continues).thenComparing(order);
   }
@@ -112,7 +119,7 @@ public final class FairExecutor {
    * order: those that are ready too early would fill the memory.
    */
   public static FairExecutor inOrder(Executor target, int parallelismMax) {
-    return new FairExecutor(target, parallelismMax, OLDEST_FIRST, null);
+    return new FairExecutor(target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null);
   }
 
   /** The same, limited only by the threads and the queue of the target. */
@@ -128,7 +135,17 @@ public final class FairExecutor {
    * @param nanos the time by which tasks are measured, read on their thread
    */
   public static FairExecutor cheapFirst(Executor target, int parallelismMax, LongSupplier nanos) {
-    return new FairExecutor(target, parallelismMax, OLDEST_FIRST, nanos);
+    return cheapFirst(target, () -> parallelismMax, Integer.MAX_VALUE, nanos);
+  }
+
+  /**
+   * The same with a parallelism that can change.
+   *
+   * @param deferredMax if more tasks wait for the parallelism, {@link #executeOrShed} sheds one
+   */
+  public static FairExecutor cheapFirst(
+      Executor target, IntSupplier parallelismMax, int deferredMax, LongSupplier nanos) {
+    return new FairExecutor(target, parallelismMax, deferredMax, OLDEST_FIRST, nanos);
   }
 
   /**
@@ -183,11 +200,28 @@ public final class FairExecutor {
     } catch (RejectedExecutionException full) {
       shed().onShed.run();
     }
+    Place excess = shedExcess();
+    if (excess != null) {
+      excess.onShed.run();
+    }
+  }
+
+  /** The number of tasks that wait for the parallelism. */
+  public synchronized int deferred() {
+    return deferred;
   }
 
   private synchronized Place shed() {
-    Place last = Collections.max(waiting.values(), Comparator.comparingInt(TreeSet::size)).last();
     running--;
+    return removeLast();
+  }
+
+  private synchronized @Nullable Place shedExcess() {
+    return deferred > deferredMax ? removeLast() : null;
+  }
+
+  private synchronized Place removeLast() {
+    Place last = Collections.max(waiting.values(), Comparator.comparingInt(TreeSet::size)).last();
     boolean unused = remove(last);
     return last;
   }
@@ -202,7 +236,7 @@ public final class FairExecutor {
       place.number = ++entered;
       waiting.computeIfAbsent(place.owner, owner -> new TreeSet<>(order)).add(place);
       turns.add(place.owner, recentNanosOf(place.owner));
-      if (running == parallelismMax) {
+      if (running >= parallelismMax.getAsInt()) {
         deferred++;
         if (!claimSpare()) {
           return;
@@ -274,7 +308,7 @@ public final class FairExecutor {
     } finally {
       boolean more;
       synchronized (this) {
-        more = deferred > 0;
+        more = deferred > 0 && running <= parallelismMax.getAsInt();
         if (more) {
           deferred--;
         } else {

@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -40,15 +41,19 @@ final class Downloads {
   private volatile long usualMicros;
 
   /**
-   * @param threads refuses a download if too many wait
+   * @param threadCount at the moment; one of them is kept for topics whose downloads are quick
+   * @param delayedMax how many may wait for the limit, and how many for a thread
    */
   Downloads(
       Executor threads,
+      IntSupplier threadCount,
       ScheduledExecutorService timer,
       TransferLimit limit,
       int delayedMax,
       Clock clock) {
-    this.queue = FairExecutor.cheapFirst(threads, Integer.MAX_VALUE, clock::nanoTime);
+    this.queue =
+        FairExecutor.cheapFirst(
+            threads, () -> Math.max(1, threadCount.getAsInt() - 1), delayedMax, clock::nanoTime);
     this.timer = timer;
     this.limit = limit;
     this.delayedMax = delayedMax;
@@ -94,6 +99,15 @@ final class Downloads {
   /** How many parts a fast consumer reads during a download; at least one. */
   int partsAhead() {
     return (int) Math.min(AHEAD_MAX, 1 + usualMicros / PART_READ_MICROS);
+  }
+
+  /** The number of downloads that wait for a thread. */
+  int waiting() {
+    return queue.deferred();
+  }
+
+  Clock clock() {
+    return clock;
   }
 
   /** How long downloads took. */

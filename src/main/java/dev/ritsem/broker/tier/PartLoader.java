@@ -1,7 +1,6 @@
 package dev.ritsem.broker.tier;
 
 import dev.ritsem.base.OffsetRange;
-import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.tier.RemoteBatches.Aborted;
 import dev.ritsem.broker.tier.RemoteIndexes.DamagedIndexException;
 import dev.ritsem.broker.tier.ScannedObject.Piece;
@@ -9,10 +8,7 @@ import dev.ritsem.broker.tier.TierMetrics.Event;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
@@ -39,6 +35,7 @@ final class PartLoader {
       SegmentStreams streams,
       StorageCalls calls,
       RemoteIndexes indexes,
+      AbortedSearches aborted,
       ObjectScans scans,
       RemoteBatchCache cache,
       TierMetrics metrics) {}
@@ -253,40 +250,9 @@ final class PartLoader {
     return part;
   }
 
-  /** Looks up the aborted transactions of a part. Their markers can be in later segments. */
+  /** See {@link AbortedSearches#step}. */
   void findAborted(RemoteBatches part) throws IOException, RemoteStorageException {
-
-    part.aborted(aborted(part.firstOffset(), part.endOffset()));
-  }
-
-  private Aborted aborted(long fromOffset, long upToOffset)
-      throws IOException, RemoteStorageException {
-    long gap =
-        segments.gaps().stream()
-            .mapToLong(OffsetRange::from)
-            .filter(from -> from >= fromOffset)
-            .findFirst()
-            .orElse(Long.MAX_VALUE);
-    Set<AbortedTransaction> found = new LinkedHashSet<>();
-    for (RemoteLogSegmentMetadata later : segments.all()) {
-      if (later.endOffset() < fromOffset || later.startOffset() > gap) {
-        continue;
-      }
-      for (AbortedTransaction aborted : node.indexes().abortedTransactions(segments, later)) {
-        if (aborted.lastOffset() >= segments.abandonedFrom(later)) {
-          break;
-        }
-        if (aborted.lastOffset() >= fromOffset && aborted.firstOffset() < upToOffset) {
-          found.add(aborted);
-        }
-        if (aborted.lastStableOffset() >= upToOffset) {
-          return new Aborted(List.copyOf(found), Long.MAX_VALUE);
-        }
-      }
-    }
-    return gap == Long.MAX_VALUE
-        ? new Aborted(List.copyOf(found), segments.endOffset())
-        : Aborted.UNKNOWN;
+    node.aborted().step(segments, id(), part);
   }
 
   private Uuid id() {

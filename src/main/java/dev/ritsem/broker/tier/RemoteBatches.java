@@ -7,6 +7,7 @@ import dev.ritsem.wire.record.RecordsSlice;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive batches of a remote segment in memory.
@@ -22,6 +23,7 @@ final class RemoteBatches {
   private final int[] starts;
   private final long endOffset;
   private volatile Aborted aborted = new Aborted(List.of(), Long.MAX_VALUE);
+  private volatile AbortedSearches.@Nullable PausedSearch search;
   private long startOffset;
   private int readers;
 
@@ -140,6 +142,15 @@ final class RemoteBatches {
 
   void aborted(Aborted found) {
     aborted = found;
+  }
+
+  /** The search for the aborted transactions, if it has begun and not ended. */
+  AbortedSearches.@Nullable PausedSearch search() {
+    return search;
+  }
+
+  void search(AbortedSearches.@Nullable PausedSearch paused) {
+    search = paused;
   }
 
   boolean hasTransactions() {

@@ -63,7 +63,15 @@ final class RemoteReader {
       RemoteBatchCache cache,
       Downloads downloads,
       TierMetrics metrics) {
-    this.services = new PartLoader.Services(streams, calls, indexes, scans, cache, metrics);
+    this.services =
+        new PartLoader.Services(
+            streams,
+            calls,
+            indexes,
+            new AbortedSearches(indexes, downloads.clock()),
+            scans,
+            cache,
+            metrics);
     this.cache = cache;
     this.downloads = downloads;
     this.metrics = metrics;

@@ -135,7 +135,7 @@ final class TierMetricTables implements MetricsSource {
                 now -> downloads.times())
             .gauge(
                 bean(REMOTE_LOG, "RemoteStorageThreadPool", "RemoteLogReaderTaskQueueSize"),
-                now -> now.readers().waiting())
+                now -> now.readers().waiting() + downloads.waiting())
             .gauge(
                 bean(REMOTE_LOG, "RemoteStorageThreadPool", "RemoteLogReaderAvgIdlePercent"),
                 now -> now.readers().idleShare());

@@ -59,11 +59,8 @@ final class TierThreads {
     this.expirations =
         new Pool("tier-expiration", UNLIMITED, now -> now.get(TierSettings.EXPIRATION_THREADS));
     this.followers = new Pool("tier-follower", UNLIMITED, TierSettings::followerThreads);
-    this.readers =
-        new Pool(
-            "tier-reader",
-            settings.get().get(TierSettings.READER_MAX_PENDING_TASKS),
-            now -> now.get(TierSettings.READER_THREADS));
+    // Downloads limits the tasks that wait.
+    this.readers = new Pool("tier-reader", UNLIMITED, now -> now.get(TierSettings.READER_THREADS));
     // Apart from the readers, for whose downloads they wait.
     this.searches =
         new Pool(

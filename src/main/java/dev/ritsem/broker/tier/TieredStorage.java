@@ -115,6 +115,7 @@ public final class TieredStorage {
     Downloads downloads =
         new Downloads(
             threads.readers(),
+            () -> parts.settings().get().get(TierSettings.READER_THREADS),
             threads.timer(),
             fetchLimit,
             settings.get(TierSettings.READER_MAX_PENDING_TASKS),

@@ -59,6 +59,7 @@ class CompactedRemoteLogTest {
           new RemoteBatchCache(8L * RemoteBatchCache.PART_BYTES),
           new Downloads(
               Runnable::run,
+              () -> 10,
               timer,
               new TransferLimit(clock, Settings::defaults, TierSettings.FETCH_MAX_BYTES_PER_SECOND),
               1,

@@ -73,6 +73,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
       Downloads downloads =
           new Downloads(
               threads,
+              () -> 10,
               timer,
               new TransferLimit(clock, Settings::defaults, TierSettings.FETCH_MAX_BYTES_PER_SECOND),
               1,

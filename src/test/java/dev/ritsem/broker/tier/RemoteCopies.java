@@ -62,6 +62,7 @@ final class RemoteCopies {
   private boolean late;
   private boolean endless;
   private volatile Runnable delay = () -> {};
+  private volatile Runnable indexDelay = () -> {};
   private final AtomicInteger reads = new AtomicInteger();
   private final AtomicInteger openStreams = new AtomicInteger();
   private final AtomicInteger requests = new AtomicInteger();
@@ -173,6 +174,11 @@ final class RemoteCopies {
           clock.advanceMs(ms);
           reads.decrementAndGet();
         };
+  }
+
+  /** Each read of an index takes so long. */
+  void delayIndexes(ManualClock clock, int ms) {
+    indexDelay = () -> clock.advanceMs(ms);
   }
 
   int mostReadsAtOnce() {
@@ -289,6 +295,7 @@ final class RemoteCopies {
     @Override
     public InputStream fetchIndex(RemoteLogSegmentMetadata segment, IndexType type)
         throws RemoteStorageException {
+      indexDelay.run();
       if (endless) {
         return new SequenceInputStream(
             Collections.enumeration(

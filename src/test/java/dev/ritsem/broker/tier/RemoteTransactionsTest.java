@@ -17,6 +17,8 @@ import dev.ritsem.wire.record.ControlRecordType;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.junit.jupiter.api.Test;
@@ -196,6 +198,52 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
         .singleElement()
         .matches(producer -> !producer.hasOpenTransaction());
     log.abandon();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theSearchForADistantMarkerGoesInSteps(boolean isEvicted, @TempDir Path directory)
+      throws Exception {
+    int between = 20;
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
+    for (int other = 100; other < 100 + between; other++) {
+      log.appendAsLeader(TestBatches.transactional(other, 0, 0, clock.nowMs(), 1), 0);
+      log.appendAsLeader(TestBatches.marker(other, ControlRecordType.ABORT, clock.nowMs()), 0);
+      log.roll();
+    }
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, clock.nowMs()), 0);
+    log.roll();
+    append(log, 1, 0);
+    RemoteBatchCache cache = new RemoteBatchCache(1 << 20);
+    work(lead(log, 1, newReader(cache)));
+    assertThat(log.applyRetention()).isEqualTo(between + 1);
+    remote.delayIndexes(clock, 1_000);
+
+    for (int step = 0; step <= between; step++) {
+      assertThatThrownBy(() -> log.view().abortedTransactions(0, 3))
+          .isInstanceOf(WireException.class);
+      remote.segments().forEach(indexes::forget);
+      if (isEvicted) {
+        evictAll(cache);
+      }
+      long before = clock.nowMs();
+      log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+      assertThat(clock.nowMs() - before).isEqualTo(1_000);
+    }
+
+    assertThat(log.view().abortedTransactions(0, 3))
+        .extracting(AbortedTransaction::producerId)
+        .containsExactly(100L, PRODUCER);
+    log.abandon();
+  }
+
+  private static void evictAll(RemoteBatchCache cache) throws Exception {
+    List<ByteBuffer> taken = new ArrayList<>();
+    for (ByteBuffer one = cache.allocate(1, null); one != null; one = cache.allocate(1, null)) {
+      taken.add(one);
+    }
+    taken.forEach(cache::free);
   }
 
   private Log withAbortedTransaction(Path directory) {

@@ -63,7 +63,7 @@ class TierLimitsTest {
 
   @Test
   void delayedDownloadsAreBoundedAndStartLater() {
-    Downloads downloads = new Downloads(Runnable::run, timer, limit, 1, clock);
+    Downloads downloads = new Downloads(Runnable::run, () -> 10, timer, limit, 1, clock);
     List<Integer> started = new ArrayList<>();
     List<IOException> refused = new ArrayList<>();
     CompletableFuture<Void> second = new CompletableFuture<>();
@@ -75,6 +75,32 @@ class TierLimitsTest {
     assertThat(refused).singleElement().asString().contains(FETCH_RATE);
     clock.advanceMs(10);
     assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void slowDownloadsLeaveAThreadForQuickOnesAndTheirQueueIsBounded() {
+    settings = Settings.defaults();
+    Uuid quick = new Uuid(3, 4);
+    List<Runnable> threads = new ArrayList<>();
+    List<IOException> refused = new ArrayList<>();
+    Downloads downloads = new Downloads(threads::add, () -> 10, timer, limit, 5, clock);
+    for (int i = 0; i < 50; i++) {
+      downloads.start(quick, 0, () -> {}, refused::add);
+      threads.remove(0).run();
+    }
+    downloads.start(TOPIC, 0, () -> clock.advanceMs(1_000), refused::add);
+    threads.remove(0).run();
+
+    for (int i = 0; i < 20; i++) {
+      downloads.start(TOPIC, 0, () -> {}, refused::add);
+    }
+    assertThat(threads).hasSize(9);
+    assertThat(refused).hasSize(6);
+
+    CompletableFuture<Void> read = new CompletableFuture<>();
+    downloads.start(quick, 0, () -> read.complete(null), refused::add);
+    threads.get(9).run();
+    assertThat(read).isDone();
   }
 
   /** Its thread is free for the next call, which is not interrupted. */
@@ -130,7 +156,7 @@ class TierLimitsTest {
         indexes,
         new ObjectScans(remote.storage, new StorageCalls(timer), indexes, clock),
         new RemoteBatchCache(1 << 20),
-        new Downloads(Runnable::run, timer, limit, 1, clock),
+        new Downloads(Runnable::run, () -> 10, timer, limit, 1, clock),
         new TierMetrics());
   }
 

@@ -70,14 +70,19 @@ abstract class TieredPartitionInMemory {
   }
 
   private RemoteReader newReader() {
+    return newReader(new RemoteBatchCache(1 << 20));
+  }
+
+  final RemoteReader newReader(RemoteBatchCache cache) {
     return new RemoteReader(
         new SegmentStreams(remote.storage, clock, 4),
         calls,
         indexes,
         scans,
-        new RemoteBatchCache(1 << 20),
+        cache,
         new Downloads(
             Runnable::run,
+            () -> 10,
             timer,
             new TransferLimit(
                 clock, () -> NodeSettings.of(Map.of()), TierSettings.FETCH_MAX_BYTES_PER_SECOND),

@@ -62,9 +62,21 @@ final class DeletedTieredTopics {
     private volatile boolean busy;
     private volatile long nextNanos;
 
+    /** When the topics that were deleted last are due. */
+    private long lastDueNanos;
+
     Search(int leaderEpoch, long firstNanos) {
       this.leaderEpoch = leaderEpoch;
       this.nextNanos = firstNanos;
+      this.lastDueNanos = firstNanos;
+    }
+
+    /** Never postpones a search: topics may be deleted all the time. */
+    void alsoAt(long dueNanos) {
+      lastDueNanos = dueNanos;
+      if (nextNanos - dueNanos > 0) {
+        nextNanos = dueNanos;
+      }
     }
   }
 
@@ -91,7 +103,13 @@ final class DeletedTieredTopics {
 
   /** Starts the searches that are due. */
   void check(Iterable<? extends Partition> replicas) {
-    boolean deleted = wereDeleted();
+    check(replicas, wereDeleted());
+  }
+
+  /**
+   * @param deleted whether topics were deleted since the last check
+   */
+  void check(Iterable<? extends Partition> replicas, boolean deleted) {
     Set<TopicIdPartition> led = new HashSet<>();
     for (Partition partition : replicas) {
       PartitionView view = partition.view();
@@ -105,7 +123,7 @@ final class DeletedTieredTopics {
           search = new Search(view.leaderEpoch(), later());
           searches.put(partition.id(), search);
         } else if (deleted) {
-          search.nextNanos = later();
+          search.alsoAt(later());
         }
         runIfDue(partition, log, search);
       }
@@ -133,7 +151,8 @@ final class DeletedTieredTopics {
   private void runIfDue(Partition partition, LogView log, Search search) {
     if (!search.busy && search.nextNanos - clock.nanoTime() <= 0) {
       search.busy = true;
-      search.nextNanos = clock.nanoTime() + AGAIN_NANOS;
+      long now = clock.nanoTime();
+      search.nextNanos = search.lastDueNanos - now > 0 ? later() : now + AGAIN_NANOS;
       threads.execute(() -> run(partition.id().partition(), log, search));
     }
   }

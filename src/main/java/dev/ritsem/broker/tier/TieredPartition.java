@@ -194,12 +194,18 @@ final class TieredPartition {
         .orElse("its remote segment metadata is loading");
   }
 
-  /** Without those of later tiered epochs, which a node that is cut off does not know. */
   private List<RemoteLogSegmentMetadata> known() throws RemoteStorageException {
+    return known(metadata, name, log.tieredEpoch());
+  }
+
+  /** Without those of later tiered epochs, which a node that is cut off does not know. */
+  static List<RemoteLogSegmentMetadata> known(
+      RemoteLogMetadataManager metadata, TopicIdPartition name, int tieredEpoch)
+      throws RemoteStorageException {
     List<RemoteLogSegmentMetadata> known = new ArrayList<>();
     Iterator<RemoteLogSegmentMetadata> all = metadata.listRemoteLogSegments(name);
     all.forEachRemaining(known::add);
-    known.removeIf(segment -> SegmentIds.tieredEpoch(segment) > log.tieredEpoch());
+    known.removeIf(segment -> SegmentIds.tieredEpoch(segment) > tieredEpoch);
     return known;
   }
 

@@ -19,6 +19,7 @@ import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.tier.config.TierSettings;
+import dev.ritsem.broker.tier.metadata.SegmentHistory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashSet;
@@ -312,9 +313,9 @@ public final class TieredStorage {
       if (present.contains(one.partition().id())) {
         continue;
       }
-      boolean tiered =
-          TopicsImage.of(parts.images().current()).find(one.partition().id().topicId()) != null
-              && one.partition().view().config().isTiered();
+      boolean exists =
+          TopicsImage.of(parts.images().current()).find(one.partition().id().topicId()) != null;
+      boolean tiered = exists && one.partition().view().config().isTiered();
       if (tiered || !one.wasLeader()) {
         all.remove();
         one.partition().serveRemote(RemoteLog.UNKNOWN);
@@ -322,16 +323,66 @@ public final class TieredStorage {
       } else if (one.isDeleted()) {
         all.remove();
         forget(one);
-      } else {
+      } else if (exists) {
         one.partition().serveRemote(RemoteLog.UNKNOWN);
         one.deleteAll();
+      } else {
+        one.partition().serveRemote(RemoteLog.UNKNOWN);
+        one.stop();
+        if (!one.isBusy()) {
+          all.remove();
+          one.partition().chargeRemote(0);
+          delete(one.name(), one.tieredEpoch());
+        }
       }
     }
   }
 
+  /**
+   * Deletes the segments of a deleted topic's partition, without holding its replica. After a
+   * failure they are left to {@link DeletedTieredTopics}, unless a plugin has the metadata.
+   */
+  private void delete(org.apache.kafka.common.TopicIdPartition name, int tieredEpoch) {
+    threads
+        .expirations()
+        .execute(
+            () -> {
+              if (tryToDelete(name, tieredEpoch) || parts.metadata() instanceof SegmentHistory) {
+                threads.onTimer(() -> forget(name));
+              } else {
+                var unused =
+                    threads
+                        .timer()
+                        .schedule(
+                            () -> delete(name, tieredEpoch),
+                            setting(TierSettings.TASK_INTERVAL_MS),
+                            TimeUnit.MILLISECONDS);
+              }
+            });
+  }
+
+  // A plugin may throw anything.
+  private boolean tryToDelete(org.apache.kafka.common.TopicIdPartition name, int tieredEpoch) {
+    try {
+      boolean unused =
+          transfer.deleteAll(TieredPartition.known(parts.metadata(), name, tieredEpoch));
+      return true;
+    } catch (Exception | LinkageError e) {
+      logger.warn(
+          "{}: the remote segments of the deleted topic will be deleted later: {}",
+          name.topicPartition(),
+          e.toString());
+      return false;
+    }
+  }
+
   private void forget(UploadScheduler ended) {
-    parts.metadata().onStopPartitions(Set.of(ended.name()));
-    scans.retain(ended.name(), List.of());
+    forget(ended.name());
     ended.partition().chargeRemote(0);
+  }
+
+  private void forget(org.apache.kafka.common.TopicIdPartition name) {
+    parts.metadata().onStopPartitions(Set.of(name));
+    scans.retain(name, List.of());
   }
 }

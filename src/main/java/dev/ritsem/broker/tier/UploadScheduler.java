@@ -108,6 +108,16 @@ final class UploadScheduler {
     return !deletes && tiered.log().tieredEpoch() == tieredEpoch;
   }
 
+  int tieredEpoch() {
+    return tiered.log().tieredEpoch();
+  }
+
+  /** Starts no further task, because the topic is deleted. */
+  void stop() {
+    deletes = true;
+    role = Role.OFFLINE;
+  }
+
   /** Whether this replica led when it was last seen with a role. */
   boolean wasLeader() {
     return led;

@@ -104,6 +104,24 @@ class DeletedTieredTopicsTest {
   }
 
   @Test
+  void furtherDeletionsDoNotPostponeTheSearch(@TempDir Path directory) {
+    Log log = MetadataLog.with(directory, clock, List.of(segment(TIERED, 1)));
+    List<LeaderOfLog> replicas = List.of(new LeaderOfLog(log));
+    topics.check(replicas);
+
+    for (int i = 0; i < 2; i++) {
+      clock.advanceMs(WAIT_MS / 2);
+      topics.check(replicas, /* deleted= */ true);
+    }
+
+    assertThat(asked).hasSize(1);
+    clock.advanceMs(WAIT_MS);
+    topics.check(replicas);
+    assertThat(asked).as("the last deletion has its own search").hasSize(2);
+    log.abandon();
+  }
+
+  @Test
   void onlySegmentsThatNoTopicHasAreDeletedAndNotAtOnce(@TempDir Path directory) {
     RemoteLogSegmentMetadata tiered = segment(TIERED, 1);
     RemoteLogSegmentMetadata left = segment(new TopicId(1, 2), 2);

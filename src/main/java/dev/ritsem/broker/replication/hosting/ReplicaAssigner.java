@@ -104,6 +104,10 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     return isNewerThanFiles || (postponed.isEmpty() && parts.placement().isCoveredBy(image));
   }
 
+  boolean isNewerThanFiles() {
+    return isNewerThanFiles;
+  }
+
   /** Version of the image whose roles the replicas get; 0 before the first one. */
   long version() {
     return image.version();

@@ -79,8 +79,8 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   /** From a replica: its log is closed or deleted, and it waits for its passivation. */
   record ReplicaEnded(ReplicaHandle partition) implements Command {}
 
-  /** From a replica: it has applied its last assignment. */
-  record ReplicaSettled(ReplicaHandle partition) implements Command {}
+  /** From a replica: it has applied its oldest open assignment, or skipped it for the next. */
+  record ReplicaSettled(ReplicaHandle partition, boolean skipped) implements Command {}
 
   /** From a replica: it is offline until it is opened again. */
   record ReplicaFailed(ReplicaHandle partition, String what, @Nullable Throwable fault)
@@ -189,6 +189,9 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   /** Later than {@link Parts#ready} if the first images are older than some files. */
   private final CompletableFuture<Done> allOpened = new CompletableFuture<>();
+
+  /** The {@link SettlingReplicas#mark} of the changes that belong to the start of the node. */
+  private long startMark;
 
   private @Nullable CompletableFuture<Done> shutdown;
   private boolean closingDirectories;
@@ -312,10 +315,15 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private Behavior<Command> onImageChanged(ImageChanged changed) {
     ClusterImage newest = changed.newest().get();
     if (shutdown == null && newest.version() > assigner.version()) {
+      boolean isStarting = !assigner.isNewerThanFiles();
       image.set(newest);
       assigner.follow(newest);
       offline.follow(newest);
       assigner.removeStrayReplicasOnce();
+      if (isStarting) {
+        startMark = settling.mark();
+      }
+      settling.assigned(newest.version());
       completeWhenSettled();
     }
     return this;
@@ -339,9 +347,14 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   private Behavior<Command> onReplicaSettled(ReplicaSettled settled) {
     removeStrayReplicasOnce();
-    if (settling.settled(settled.partition()) && shutdown == null) {
-      assigner.followAgain(settled.partition().id());
-    }
+    settling.settled(
+        settled.partition(),
+        settled.skipped(),
+        () -> {
+          if (shutdown == null) {
+            assigner.followAgain(settled.partition().id());
+          }
+        });
     if (!settled.partition().isOpening()) {
       offline.settled(settled.partition().id());
     }
@@ -356,15 +369,15 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   private void completeWhenSettled() {
-    if (settling.isEmpty() && assigner.version() > 0) {
+    if (settling.hasApplied(startMark) && assigner.version() > 0) {
       parts.ready().complete(Done.getInstance());
       if (!allOpened.isDone() && assigner.hasAllLogs()) {
         parts.memory().logsAreOpening(false);
         allOpened.complete(Done.getInstance());
         directoryChanges.continueInterrupted();
       }
-      settling.completeUpTo(assigner.version());
     }
+    settling.completeRequests();
     wakeNext();
   }
 

@@ -3,76 +3,159 @@ package dev.ritsem.broker.replication.hosting;
 import akka.Done;
 import dev.ritsem.broker.replication.hosting.ReplicaSupervisor.AwaitImage;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** The replicas that have not applied their last role yet, and the requests that wait for them. */
+/**
+ * The changes that replicas have not applied yet, and the requests that wait for them. Clients can
+ * make changes without pause, so these are numbered, and nothing waits for later ones. A change
+ * that was skipped or held back counts as applied when the role that replaces it is.
+ */
 final class SettlingReplicas {
   /** A replica gets no further role commands while it has so many. */
   private static final int OPEN_MAX = 4;
 
-  /** Number of role commands that a replica has not applied yet; at least 1. */
-  private final Map<ReplicaHandle, Integer> open = new HashMap<>();
+  private record Waiting(AwaitImage request, long mark) {}
 
-  /** Replicas from which a change was held back. */
-  private final Set<ReplicaHandle> behind = new HashSet<>();
+  /** For each open role command of a replica, the oldest change that it stands for. Never empty. */
+  private final Map<ReplicaHandle, Deque<Long>> open = new HashMap<>();
 
-  private final List<AwaitImage> waiting = new ArrayList<>();
+  /** The oldest change that was held back from a replica. */
+  private final Map<ReplicaHandle, Long> behind = new HashMap<>();
 
+  /** The changes in both maps, oldest first. */
+  private final Set<Long> owed = new LinkedHashSet<>();
+
+  /** Requests for an image that has not arrived. */
+  private final List<AwaitImage> early = new ArrayList<>();
+
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private long lastChange;
+  private long version;
+
+  /** The replica is sent its newest role. */
   void begin(ReplicaHandle partition) {
-    open.merge(partition, 1, Integer::sum);
+    Long heldBack = behind.remove(partition);
+    open.computeIfAbsent(partition, key -> new ArrayDeque<>(OPEN_MAX))
+        .add(heldBack == null ? newChange() : heldBack);
+  }
+
+  private long newChange() {
+    owed.add(++lastChange);
+    return lastChange;
   }
 
   /** Whether a change must be held back, because clients make them faster than it applies them. */
   boolean holdsBack(ReplicaHandle partition) {
-    boolean isBehind = open.getOrDefault(partition, 0) >= OPEN_MAX;
+    boolean isBehind = isFull(partition);
     if (isBehind) {
-      behind.add(partition);
+      behind.computeIfAbsent(partition, key -> newChange());
     }
     return isBehind;
   }
 
-  /** Returns whether a change was held back, so that the replica needs its newest role now. */
-  boolean settled(ReplicaHandle partition) {
-    open.computeIfPresent(partition, (key, commands) -> commands == 1 ? null : commands - 1);
-    return behind.remove(partition);
+  private boolean isFull(ReplicaHandle partition) {
+    Deque<Long> commands = open.get(partition);
+    return commands != null && commands.size() >= OPEN_MAX;
+  }
+
+  /**
+   * The replica has answered its oldest command.
+   *
+   * @param catchUp gives it its newest role, if any; runs if a change was held back
+   */
+  void settled(ReplicaHandle partition, boolean skipped, Runnable catchUp) {
+    Deque<Long> commands = open.get(partition);
+    if (commands == null) {
+      return;
+    }
+    Long oldest = commands.remove();
+    if (commands.isEmpty()) {
+      open.remove(partition);
+      owed.remove(oldest);
+    } else if (skipped) {
+      owed.remove(commands.remove());
+      commands.addFirst(oldest);
+    } else {
+      owed.remove(oldest);
+    }
+    if (behind.containsKey(partition) && !isFull(partition)) {
+      catchUp.run();
+      dropHeldBack(partition);
+    }
   }
 
   /** The replica will apply nothing more. */
   void remove(ReplicaHandle partition) {
-    open.remove(partition);
-    behind.remove(partition);
+    Deque<Long> commands = open.remove(partition);
+    if (commands != null) {
+      commands.forEach(owed::remove);
+    }
+    dropHeldBack(partition);
   }
 
-  boolean contains(ReplicaHandle partition) {
-    return open.containsKey(partition);
+  private void dropHeldBack(ReplicaHandle partition) {
+    Long heldBack = behind.remove(partition);
+    if (heldBack != null) {
+      owed.remove(heldBack);
+    }
   }
 
-  boolean isEmpty() {
-    return open.isEmpty();
+  /** Stands for all changes so far. */
+  long mark() {
+    return lastChange;
+  }
+
+  boolean hasApplied(long mark) {
+    return owed.isEmpty() || owed.iterator().next() > mark;
+  }
+
+  boolean hasApplied(ReplicaHandle partition, long mark) {
+    Deque<Long> commands = open.get(partition);
+    return commands == null || commands.element() > mark;
+  }
+
+  /** The changes of the image of this version have been begun or held back. */
+  void assigned(long imageVersion) {
+    version = imageVersion;
+    List<AwaitImage> requests = List.copyOf(early);
+    early.clear();
+    requests.stream().filter(request -> !request.done().isDone()).forEach(this::enqueue);
   }
 
   void await(AwaitImage request) {
-    waiting.add(request);
+    // Those that have timed out.
+    waiting.removeIf(one -> one.request().done().isDone());
+    enqueue(request);
   }
 
-  /** All replicas have the roles of this version. */
-  void completeUpTo(long version) {
-    waiting.stream()
-        .filter(request -> request.version() <= version)
-        .forEach(request -> request.done().complete(Done.getInstance()));
-    waiting.removeIf(request -> request.done().isDone());
+  private void enqueue(AwaitImage request) {
+    if (version > 0 && request.version() <= version) {
+      waiting.add(new Waiting(request, mark()));
+    } else {
+      early.add(request);
+    }
+  }
+
+  void completeRequests() {
+    while (!waiting.isEmpty() && hasApplied(waiting.element().mark())) {
+      waiting.remove().request().done().complete(Done.getInstance());
+    }
   }
 
   void abandon() {
-    waiting.forEach(
-        request ->
-            request
-                .done()
-                .completeExceptionally(new IllegalStateException("the node is stopping")));
+    Stream.concat(early.stream(), waiting.stream().map(Waiting::request))
+        .forEach(
+            request ->
+                request
+                    .done()
+                    .completeExceptionally(new IllegalStateException("the node is stopping")));
   }
 }

@@ -15,8 +15,8 @@ record SupervisorReports(ActorRef<ReplicaSupervisor.Command> supervisor)
   }
 
   @Override
-  public void settled(ReplicaHandle partition) {
-    supervisor.tell(new ReplicaSupervisor.ReplicaSettled(partition));
+  public void settled(ReplicaHandle partition, boolean skipped) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaSettled(partition, skipped));
   }
 
   @Override

@@ -17,7 +17,10 @@ final class WakingReplicas {
   /** Per log directory, so that a slow disk does not delay the others. */
   private static final int STARTING_MAX = 32;
 
-  private record Line(PrefixTurns<ReplicaHandle> waiting, List<ReplicaHandle> starting) {}
+  private record Line(PrefixTurns<ReplicaHandle> waiting, List<Start> starting) {}
+
+  /** Ends with the replica's first role, however many changes follow the mark. */
+  private record Start(ReplicaHandle replica, long mark) {}
 
   private final Map<LogHome, Line> lines = new LinkedHashMap<>();
   private final SettlingReplicas settling;
@@ -38,12 +41,12 @@ final class WakingReplicas {
   /** Must be called when one was added, and when a replica has settled, failed or stopped. */
   void startNext() {
     for (Line line : lines.values()) {
-      line.starting().removeIf(replica -> !settling.contains(replica));
+      line.starting().removeIf(one -> settling.hasApplied(one.replica(), one.mark()));
       while (line.starting().size() < STARTING_MAX && !line.waiting().isEmpty()) {
         ReplicaHandle next = line.waiting().remove();
         start.accept(next);
-        if (settling.contains(next)) {
-          line.starting().add(next);
+        if (!settling.hasApplied(next, settling.mark())) {
+          line.starting().add(new Start(next, settling.mark()));
         }
       }
     }

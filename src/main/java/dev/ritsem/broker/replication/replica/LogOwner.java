@@ -201,7 +201,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   private Behavior<LogOwnerCommand> onRole(LogOwnerCommand.RoleCommand next) {
     assigned = next;
     takeRole();
-    parts.parent().tell(new ReplicaEntity.RoleSettled());
+    parts.parent().tell(new ReplicaEntity.RoleSettled(/* skipped= */ false));
     return settled();
   }
 

@@ -75,7 +75,7 @@ final class OpeningBehavior extends AbstractBehavior<LogOwnerCommand> {
 
   private Behavior<LogOwnerCommand> onRole(RoleCommand newRole) {
     if (role != null) {
-      parts.parent().tell(new ReplicaEntity.RoleSettled());
+      parts.parent().tell(new ReplicaEntity.RoleSettled(/* skipped= */ true));
     }
     role = newRole;
     return this;

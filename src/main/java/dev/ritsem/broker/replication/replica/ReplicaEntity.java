@@ -92,8 +92,12 @@ public final class ReplicaEntity
   /** From the supervisor: the topic was deleted, or this replica was moved away. */
   public record Delete(ErrorCode reason) implements Command {}
 
-  /** From the log's owner, once for each assigned role: it has taken the role or has failed. */
-  record RoleSettled() implements Command {}
+  /**
+   * From the log's owner, once for each assigned role: it has taken the role or has failed.
+   *
+   * @param skipped the next role came first, and will be taken instead
+   */
+  record RoleSettled(boolean skipped) implements Command {}
 
   /** From the log's owner: it is offline until it is opened again. */
   record LogFailed(String what, @Nullable Throwable fault) implements Command {}
@@ -263,7 +267,7 @@ public final class ReplicaEntity
         .onCommand(Assign.class, this::onAssign)
         .onCommand(StayOut.class, (state, command) -> onStayOut(state))
         .onCommand(LogChanged.class, this::onLogChanged)
-        .onCommand(RoleSettled.class, command -> onRoleSettled())
+        .onCommand(RoleSettled.class, command -> onRoleSettled(command.skipped()))
         .onCommand(LogFailed.class, this::onLogFailed)
         .onCommand(BecomeIdle.class, command -> onBecomeIdle())
         .onCommand(GoOffline.class, this::onGoOffline)
@@ -304,7 +308,7 @@ public final class ReplicaEntity
 
   private Effect<ReplicaEvent, ReplicaState> onStayOut(ReplicaState state) {
     if (ownerFailed) {
-      return onRoleSettled();
+      return onRoleSettled(/* skipped= */ false);
     }
     owner.tell(new LogOwnerCommand.StandDown(state.leaderEpoch()));
     return Effect().none();
@@ -313,7 +317,7 @@ public final class ReplicaEntity
   /** Sends the owner the role in force; the same role again changes nothing. */
   private void enterRole(ReplicaState state, Assignment assignment) {
     if (ownerFailed) {
-      parts.node().listener().settled(partition);
+      parts.node().listener().settled(partition, /* skipped= */ false);
       return;
     }
     owner.tell(
@@ -354,8 +358,8 @@ public final class ReplicaEntity
     }
   }
 
-  private Effect<ReplicaEvent, ReplicaState> onRoleSettled() {
-    parts.node().listener().settled(partition);
+  private Effect<ReplicaEvent, ReplicaState> onRoleSettled(boolean skipped) {
+    parts.node().listener().settled(partition, skipped);
     return Effect().none();
   }
 

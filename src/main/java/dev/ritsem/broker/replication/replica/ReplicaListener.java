@@ -11,8 +11,8 @@ public interface ReplicaListener {
   /** The replica's log is closed or deleted. It ignores all commands but those that stop it. */
   void ended(ReplicaHandle partition);
 
-  /** The replica has applied its last assignment. */
-  void settled(ReplicaHandle partition);
+  /** The replica has applied its oldest open assignment, or has skipped it for the next one. */
+  void settled(ReplicaHandle partition, boolean skipped);
 
   /**
    * The replica is offline.

@@ -123,7 +123,7 @@ final class TruncatingBehavior extends AbstractBehavior<LogOwnerCommand> {
 
   private Behavior<LogOwnerCommand> onRole(RoleCommand newRole) {
     if (nextRole != null) {
-      parts.parent().tell(new ReplicaEntity.RoleSettled());
+      parts.parent().tell(new ReplicaEntity.RoleSettled(/* skipped= */ true));
     }
     nextRole = newRole;
     return this;

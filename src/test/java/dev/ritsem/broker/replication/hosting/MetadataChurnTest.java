@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +46,9 @@ class MetadataChurnTest {
   /** Operations on paths that contain this text wait. */
   private volatile String stalled = "nothing";
 
+  /** Further such texts, each with the end of its wait. */
+  private final Map<String, CompletableFuture<Void>> gates = new ConcurrentHashMap<>();
+
   private ReplicationTestNode node;
 
   @BeforeEach
@@ -62,6 +66,7 @@ class MetadataChurnTest {
   @AfterEach
   void stop() {
     resumed.complete(null);
+    gates.values().forEach(gate -> gate.complete(null));
     node.close();
   }
 
@@ -76,6 +81,36 @@ class MetadataChurnTest {
 
     assertThat(node.leader("staying", 0).view().leaderEpoch()).isEqualTo(80);
     assertThat(stalledCalls).as("writes to the journal").hasValueBetween(1, 30);
+  }
+
+  @Test
+  void waitingForAnImageDoesNotIncludeLaterChanges() {
+    CompletableFuture<Void> first = gate("first-");
+    publish(created(FIRST, "first", 1));
+    CompletableFuture<?> followed = following();
+    stalled = "second-";
+    publish(created(SECOND, "second", 1));
+
+    first.complete(null);
+
+    Patience.await("the first image is followed", followed::isDone);
+  }
+
+  @Test
+  void aRoleThatIsSkippedWhileTheLogOpensIsNotApplied() {
+    stalled = "first-";
+    publish(created(FIRST, "first", 1));
+    CompletableFuture<?> followed = following();
+    for (int epoch = 1; epoch <= 80; epoch++) {
+      publish(ledIn(FIRST, epoch));
+    }
+    assertThat(followed).isNotDone();
+
+    resumed.complete(null);
+
+    Patience.await("the first image is followed", followed::isDone);
+    node.awaitPublished();
+    assertThat(node.leader("first", 0).view().leaderEpoch()).isEqualTo(80);
   }
 
   @Test
@@ -105,9 +140,25 @@ class MetadataChurnTest {
     Patience.await("the snapshot is removed", () -> !hasSnapshot());
   }
 
+  private CompletableFuture<Void> gate(String text) {
+    return gates.computeIfAbsent(text, key -> new CompletableFuture<>());
+  }
+
+  /** Returns when the supervisor has the request. */
+  private CompletableFuture<?> following() {
+    CompletableFuture<?> followed =
+        node.replicas().following(node.image().version()).toCompletableFuture();
+    awaitSupervisor();
+    return followed;
+  }
+
   /** Returns when the supervisor has seen the image. */
   private void publish(MetadataEvent event) {
     node.publish(event);
+    awaitSupervisor();
+  }
+
+  private void awaitSupervisor() {
     node.replicas().move(new TopicPartition("none", 0), HOME).toCompletableFuture().join();
   }
 
@@ -147,6 +198,12 @@ class MetadataChurnTest {
                 stalledCalls.incrementAndGet();
                 resumed.join();
               }
+              gates.forEach(
+                  (text, gate) -> {
+                    if (arguments != null && String.valueOf(arguments[0]).contains(text)) {
+                      gate.join();
+                    }
+                  });
               try {
                 return method.invoke(disk, arguments);
               } catch (InvocationTargetException e) {

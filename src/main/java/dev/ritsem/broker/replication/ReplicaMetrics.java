@@ -49,23 +49,51 @@ public final class ReplicaMetrics implements MetricsSource {
   private final List<MetricTable<?>> tables;
   private volatile @Nullable Snapshot snapshot;
 
+  /** What is shown of a log. Not its view, which would keep deleted segments on the heap. */
+  private record LogNumbers(
+      long sizeInBytes,
+      long logStartOffset,
+      long logEndOffset,
+      long highWatermark,
+      long lastStableOffset,
+      int segmentCount,
+      boolean lacksRemoteRecords) {
+    static LogNumbers of(LogView log) {
+      return new LogNumbers(
+          log.sizeInBytes(),
+          log.logStartOffset(),
+          log.logEndOffset(),
+          log.highWatermark(),
+          log.lastStableOffset(),
+          log.segmentCount(),
+          log.localLogStartOffset() > log.logStartOffset()
+              && log.remote().state().damaged().stream()
+                  .anyMatch(range -> range.from() < log.localLogStartOffset()));
+    }
+  }
+
   /**
    * A replica.
    *
+   * @param log null while the replica is offline
    * @param registration null if the topic was just deleted
    * @param leads whether this broker leads the partition, as the metadata says
    */
   private record Row(
       Partition partition,
-      PartitionView view,
+      @Nullable LogNumbers log,
+      int minInsyncReplicas,
       @Nullable PartitionRegistration registration,
       boolean leads) {
     static Row of(Partition partition, ClusterImage image, BrokerId self) {
       PartitionRegistration registration =
           TopicsImage.of(image).partition(partition.id().topicPartition());
+      PartitionView view = partition.view();
+      LogView log = view.log();
       return new Row(
           partition,
-          partition.view(),
+          log == null ? null : LogNumbers.of(log),
+          view.config().minInsyncReplicas(),
           registration,
           registration != null && registration.isLedBy(self));
     }
@@ -81,8 +109,7 @@ public final class ReplicaMetrics implements MetricsSource {
 
     /** How many more in-sync replicas there are than min.insync.replicas wants. */
     private int spareReplicas(PartitionRegistration known) {
-      return known.isr().size()
-          - Math.min(view.config().minInsyncReplicas(), known.replicas().size());
+      return known.isr().size() - Math.min(minInsyncReplicas, known.replicas().size());
     }
 
     boolean isUnderMinIsr() {
@@ -90,16 +117,9 @@ public final class ReplicaMetrics implements MetricsSource {
     }
 
     boolean hasLostRecords() {
-      LogView log = view.log();
       return registration != null
           && leads
-          && (registration.recovery().lost() != null || (log != null && lacksRemoteRecords(log)));
-    }
-
-    private static boolean lacksRemoteRecords(LogView log) {
-      return log.localLogStartOffset() > log.logStartOffset()
-          && log.remote().state().damaged().stream()
-              .anyMatch(range -> range.from() < log.localLogStartOffset());
+          && (registration.recovery().lost() != null || (log != null && log.lacksRemoteRecords()));
     }
 
     boolean isAtMinIsr() {
@@ -107,8 +127,7 @@ public final class ReplicaMetrics implements MetricsSource {
     }
 
     /** A value of the log; there is none while the replica is offline. */
-    double ofLog(ToDoubleFunction<LogView> value) {
-      LogView log = view.log();
+    double ofLog(ToDoubleFunction<LogNumbers> value) {
       return log == null ? Double.NaN : value.applyAsDouble(log);
     }
   }
@@ -220,7 +239,7 @@ public final class ReplicaMetrics implements MetricsSource {
     Map<TopicPartition, Held> held = new HashMap<>();
     rows.forEach(
         (id, row) -> {
-          LogView log = row.view().log();
+          LogNumbers log = row.log();
           if (row.leads() && log != null && log.lastStableOffset() < log.highWatermark()) {
             Held known = before == null ? null : before.held().get(id);
             held.put(
@@ -276,7 +295,7 @@ public final class ReplicaMetrics implements MetricsSource {
     replicaManager(table, "UnderReplicatedPartitions", Row::isUnderReplicated);
     replicaManager(table, "UnderMinIsrPartitionCount", Row::isUnderMinIsr);
     replicaManager(table, "AtMinIsrPartitionCount", Row::isAtMinIsr);
-    replicaManager(table, "OfflineReplicaCount", row -> row.view().log() == null);
+    replicaManager(table, "OfflineReplicaCount", row -> row.log() == null);
     replicaManager(
         table,
         "ReassigningPartitions",
@@ -332,10 +351,10 @@ public final class ReplicaMetrics implements MetricsSource {
         table,
         "LastStableOffsetLag",
         row -> row.ofLog(log -> log.highWatermark() - log.lastStableOffset()));
-    ofLog(table, "Size", LogView::sizeInBytes);
-    ofLog(table, "LogStartOffset", LogView::logStartOffset);
-    ofLog(table, "LogEndOffset", LogView::logEndOffset);
-    ofLog(table, "NumLogSegments", LogView::segmentCount);
+    ofLog(table, "Size", LogNumbers::sizeInBytes);
+    ofLog(table, "LogStartOffset", LogNumbers::logStartOffset);
+    ofLog(table, "LogEndOffset", LogNumbers::logEndOffset);
+    ofLog(table, "NumLogSegments", LogNumbers::segmentCount);
     return table;
   }
 
@@ -344,7 +363,8 @@ public final class ReplicaMetrics implements MetricsSource {
     table.gauge(bean("kafka.cluster", "Partition", name), value);
   }
 
-  private static void ofLog(MetricTable<Row> table, String name, ToDoubleFunction<LogView> value) {
+  private static void ofLog(
+      MetricTable<Row> table, String name, ToDoubleFunction<LogNumbers> value) {
     table.gauge(bean("kafka.log", "Log", name), row -> row.ofLog(value));
   }
 

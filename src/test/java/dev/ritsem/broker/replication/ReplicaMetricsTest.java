@@ -17,12 +17,15 @@ import dev.ritsem.broker.metrics.JmxMetrics;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.testing.ManualClock;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
@@ -94,7 +97,7 @@ class ReplicaMetricsTest {
                     List.of(PartitionRegistration.initial(List.of(self), List.of(self))),
                     Map.of()))));
     AtomicLong stable = new AtomicLong(5);
-    partitions = List.of(led(new TopicIdPartition(id, "orders", 0), stable));
+    partitions = List.of(led(new TopicIdPartition(id, "orders", 0), () -> log(stable)));
 
     assertThat(lateTransactions()).isZero();
     clock.advanceMs(LATE_MS);
@@ -108,27 +111,51 @@ class ReplicaMetricsTest {
     assertThat(lateTransactions()).isZero();
   }
 
+  /** A view keeps the segments of its moment, also those that are deleted since. */
+  @Test
+  void noViewOfALogIsKeptBetweenReadings() throws Exception {
+    AtomicReference<LogView> log = new AtomicReference<>(log(new AtomicLong(END)));
+    partitions = List.of(led(new TopicIdPartition(new TopicId(1, 1), "orders", 0), log::get));
+    sample();
+    ObjectName end =
+        new ObjectName("kafka.log:type=Log,name=LogEndOffset,topic=orders,partition=0");
+    assertThat(((Number) server.getAttribute(end, "Value")).longValue()).isEqualTo(END);
+
+    WeakReference<LogView> old = new WeakReference<>(log.getAndSet(log(new AtomicLong(END))));
+    System.gc();
+
+    assertThat(old.get() == null).as("the old view is collected").isTrue();
+  }
+
   private double lateTransactions() throws Exception {
     ObjectName bean =
         new ObjectName("kafka.server:type=ReplicaManager,name=PartitionsWithLateTransactionsCount");
     return ((Number) server.getAttribute(bean, "Value")).doubleValue();
   }
 
-  /** A partition with {@link #END} records, which readers see up to an offset. */
-  private Partition led(TopicIdPartition id, AtomicLong stable) {
-    LogView log =
-        fake(
-            LogView.class,
-            method -> method.equals("lastStableOffset") ? stable.get() : Long.valueOf(END));
-    PartitionView view =
-        new PartitionView(Role.LEADER, 0, log, LogConfig.defaults(), ErrorCode.NONE, 0);
+  /** A log with {@link #END} records, which readers see up to an offset. */
+  private static LogView log(AtomicLong stable) {
+    return fake(
+        LogView.class,
+        method ->
+            switch (method) {
+              case "lastStableOffset" -> stable.get();
+              case "segmentCount" -> 1;
+              default -> END;
+            });
+  }
+
+  private Partition led(TopicIdPartition id, Supplier<LogView> log) {
     return fake(
         Partition.class,
         method ->
             switch (method) {
               case "id" -> id;
               case "metrics" -> allTopics.ofTopic(id.topic());
-              case "view" -> view;
+              case "isIdle" -> false;
+              case "view" ->
+                  new PartitionView(
+                      Role.LEADER, 0, log.get(), LogConfig.defaults(), ErrorCode.NONE, 0);
               default -> throw new UnsupportedOperationException(method);
             });
   }

@@ -70,6 +70,9 @@ final class ClosingBehavior extends AbstractBehavior<LogOwnerCommand> {
       // The parent stops after it has journaled this.
       manifests.sendLast(log);
     }
+    if (!failed && done.task() == Task.DELETE) {
+      parts.partition().logDeleted();
+    }
     if (log == null || done.task() == Task.CLOSE || done.task() == Task.DELETE) {
       return stop(log != null && !failed);
     }

@@ -97,6 +97,8 @@ public final class ReplicaHandle implements Partition {
   /** From the cleaner, until the log is opened again. */
   private volatile boolean uncleanable;
 
+  private volatile boolean deleted;
+
   /**
    * From the supervisor: the newest leader epoch in which the metadata make this replica the
    * leader.
@@ -614,7 +616,7 @@ public final class ReplicaHandle implements Partition {
     return open == null ? null : open.tiering();
   }
 
-  /** The log; null if it was never opened. */
+  /** The log; null if it was never opened, or is deleted. */
   public @Nullable Log log() {
     return lifecycle.log();
   }
@@ -642,6 +644,7 @@ public final class ReplicaHandle implements Partition {
   public boolean isOpening() {
     ReplicaLifecycle now = lifecycle;
     return now.log() == null
+        && !deleted
         && now.closedLog() == null
         && now.status().offlineReason() == ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
@@ -682,6 +685,12 @@ public final class ReplicaHandle implements Partition {
   /** The log is being closed or deleted. Requests are refused on the caller's thread. */
   void beginClosing(ErrorCode reason) {
     announce(lifecycle.closing(reason));
+  }
+
+  /** Lets go of the log and its segments: sessions and metrics may keep this handle for long. */
+  void logDeleted() {
+    deleted = true;
+    lifecycle = lifecycle.deleted();
   }
 
   /** The replica has failed or stopped. Requests are refused on the caller's thread. */

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param status what requests see. A replica that starts from idle shows its idle role until it has
  *     a new one
  * @param owner takes the requests; null unless the replica's actors serve it
- * @param log the last log that was opened, even if it is closed by now; null before that, and while
- *     the replica is idle
+ * @param log the last log that was opened, even if it is closed by now; null before that, while the
+ *     replica is idle, and after its deletion
  * @param closedLog the state of the log from the time when the replica becomes idle until its
  *     actors start
  */
@@ -94,6 +94,11 @@ record ReplicaLifecycle(
 
   ReplicaLifecycle reconfigured(LogConfig config) {
     return new ReplicaLifecycle(phase, status.with(config), owner, log, closedLog);
+  }
+
+  /** The files of the log are deleted. */
+  ReplicaLifecycle deleted() {
+    return new ReplicaLifecycle(phase, status, owner, null, closedLog);
   }
 
   private ReplicaLifecycle refusing(ReplicaPhase wanted, ErrorCode reason) {

@@ -27,6 +27,7 @@ import dev.ritsem.broker.replication.role.ReplicaRole;
 import dev.ritsem.broker.replication.role.VerificationGuards;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +70,11 @@ final class RoleSwitcher implements ReplicaRole.Owner {
   /** Begins when the role has processed its message. */
   private @Nullable Runnable truncation;
 
-  /** The view for which waiting readers were last notified. */
-  private @Nullable LogView shown;
+  /**
+   * The view for which waiting readers were last notified. Weak, because the next reader may never
+   * come, and an old view keeps deleted segments on the heap.
+   */
+  private WeakReference<@Nullable LogView> shown = new WeakReference<>(null);
 
   RoleSwitcher(
       LogOwner actor,
@@ -326,7 +330,10 @@ final class RoleSwitcher implements ReplicaRole.Owner {
   public void viewChanged() {
     extension.logChanged();
     Log log = actor.log();
-    if (!wakePending && log != null && !partition.waiters().isEmpty() && log.view() != shown) {
+    if (!wakePending
+        && log != null
+        && !partition.waiters().isEmpty()
+        && log.view() != shown.get()) {
       // Behind the messages that are already in the mailbox, so that one wake-up covers them all.
       wakePending = true;
       self.tell(LogOwnerCommand.WakeReaders.MESSAGE);
@@ -415,7 +422,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
   void wakeReaders() {
     Log log = actor.log();
     wakePending = false;
-    shown = log == null ? null : log.view();
+    shown = new WeakReference<>(log == null ? null : log.view());
     partition.waiters().fireNews();
   }
 

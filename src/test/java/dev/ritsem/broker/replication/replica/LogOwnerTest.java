@@ -40,6 +40,7 @@ import dev.ritsem.broker.replication.role.Leaders;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.ValidatedBatches;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -303,6 +304,37 @@ class LogOwnerTest extends LogOwnerFixture {
     assertThat(answers.next().error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     parent.expectTerminated(owner);
     assertThat(Files.exists(directory)).isFalse();
+  }
+
+  /** Sessions and metrics may keep the handle for long. */
+  @Test
+  void theHandleOfADeletedReplicaKeepsNoLog() {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+    ActorRef<LogOwnerCommand> owner = owner(partition);
+
+    owner.tell(new LogOwnerCommand.Delete(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+    parent.expectTerminated(owner);
+
+    assertThat(partition.log()).isNull();
+    assertThat(partition.isOpening()).isFalse();
+  }
+
+  /** It would keep the segments that are deleted later. */
+  @Test
+  void theViewThatWokeTheLastReaderIsNotKept() throws Exception {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+    CompletableFuture<WeakReference<?>> seen = new CompletableFuture<>();
+    partition.awaitProgress(
+        0, false, () -> seen.complete(new WeakReference<>(partition.view().log())));
+    partition.append(Batches.leaderOnly("a"), answers);
+    answers.next();
+    WeakReference<?> old = seen.get(60, TimeUnit.SECONDS);
+
+    partition.append(Batches.leaderOnly("b"), answers);
+    answers.next();
+    System.gc();
+
+    assertThat(old.get() == null).as("the old view is collected").isTrue();
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.telemetry;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricsObserver.Kind;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.Uuid;
@@ -75,7 +75,7 @@ public final class ClientMetricsReceiver {
   private final Clock clock;
   private final int bytesMax;
   private final SharedBudget<String> memory;
-  private final Executor worker;
+  private final FairExecutor worker;
 
   /** By the client's instance id, the oldest push first. Guarded by this. */
   private final Map<Uuid, Push> pushes = new LinkedHashMap<>();
@@ -194,23 +194,26 @@ public final class ClientMetricsReceiver {
     this.clock = clock;
     this.bytesMax = bytesMax;
     this.memory = memory;
-    this.worker = worker;
+    this.worker = FairExecutor.inOrder(worker);
   }
 
   /**
-   * Stores a push, on another thread.
+   * Stores a push, on another thread. Owners take turns; if too many pushes wait, the owner of the
+   * most loses its last one.
    *
    * @return INVALID_RECORD if it cannot be read, THROTTLING_QUOTA_EXCEEDED if there is no memory
    *     for it
    */
   public CompletionStage<ErrorCode> receive(Request request) {
     Push push = new Push(request);
-    try {
-      return CompletableFuture.supplyAsync(push::read, worker);
-    } catch (RejectedExecutionException e) {
-      push.claim.release();
-      return CompletableFuture.completedFuture(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
-    }
+    String owner = request.owner();
+    CompletableFuture<ErrorCode> result = new CompletableFuture<>();
+    Runnable onShed =
+        () -> {
+          push.claim.release();
+          result.complete(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+        };
+    return result.completeAsync(push::read, task -> worker.executeOrShed(owner, task, onShed));
   }
 
   private Map<Series, Double> valuesOf(Request request) {
@@ -285,6 +288,7 @@ public final class ClientMetricsReceiver {
         metric.hasSum()
             ? metric.getSum().getDataPointsList()
             : metric.getGauge().getDataPointsList();
+    String name = nameOf(metric.getName());
     for (NumberDataPoint point : points) {
       if (values.size() >= SERIES_MAX) {
         return;
@@ -292,7 +296,7 @@ public final class ClientMetricsReceiver {
       SortedMap<String, String> labels = new TreeMap<>(common);
       addLabels(point.getAttributesList(), labels);
       values.put(
-          new Series(nameOf(metric.getName()), counter ? Kind.COUNT : Kind.GAUGE, labels),
+          new Series(name, counter ? Kind.COUNT : Kind.GAUGE, labels),
           point.hasAsDouble() ? point.getAsDouble() : point.getAsInt());
     }
   }

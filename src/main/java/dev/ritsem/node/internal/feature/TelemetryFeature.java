@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The metrics of clients, which they push to the brokers (KIP-714). */
 public final class TelemetryFeature implements Feature {
-  /** Pushes that wait to be read; further ones are rejected. */
+  /** Pushes that wait to be read; beyond that, the user with the most loses one. */
   private static final int WAITING_MAX = 1_000;
 
   private final HttpFeature http;

@@ -14,10 +14,14 @@ import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils;
@@ -221,6 +225,63 @@ class ClientMetricsReceiverTest {
     assertThat(large.text(PrometheusText.EVERYTHING).toString().lines())
         .filteredOn(line -> line.startsWith("some{"))
         .hasSize(count);
+  }
+
+  @Test
+  void aLongNameIsNotCopiedForEachPoint() {
+    MetricsData.Builder metrics = gauge("org.apache." + "n".repeat(500_000)).toBuilder();
+    Gauge.Builder points =
+        metrics
+            .getResourceMetricsBuilder(0)
+            .getScopeMetricsBuilder(0)
+            .getMetricsBuilder(0)
+            .getGaugeBuilder();
+    for (int i = 0; i < 2_000; i++) {
+      points.addDataPoints(NumberDataPoint.getDefaultInstance());
+    }
+    byte[] bytes = metrics.build().toByteArray();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    ErrorCode error = push(receiver(1 << 20, 10_000_000), "alice", CompressionType.NONE, bytes);
+
+    assertThat(error).isEqualTo(ErrorCode.NONE);
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(50_000_000);
+  }
+
+  @Test
+  void aUserWhoFillsTheQueueNeitherDelaysNorExcludesAnother() {
+    Queue<Runnable> waiting = new ArrayDeque<>();
+    Executor worker =
+        task -> {
+          if (waiting.size() == 10) {
+            throw new RejectedExecutionException();
+          }
+          waiting.add(task);
+        };
+    SharedBudget<String> memory = new SharedBudget<>(1_000_000);
+    var busy = new ClientMetricsReceiver(new ManualClock(0), 1_000, memory, worker);
+    List<CompletionStage<ErrorCode>> greedy = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      greedy.add(busy.receive(request("greedy")));
+    }
+    long full = memory.used();
+
+    CompletionStage<ErrorCode> modest = busy.receive(request("modest"));
+    assertThat(memory.used()).isEqualTo(full);
+    waiting.remove().run();
+    waiting.remove().run();
+
+    assertThat(modest).isCompletedWithValue(ErrorCode.NONE);
+    assertThat(greedy.get(9)).isCompletedWithValue(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+    waiting.forEach(Runnable::run);
+    assertThat(greedy.get(8)).isCompletedWithValue(ErrorCode.NONE);
+  }
+
+  private static ClientMetricsReceiver.Request request(String owner) {
+    ByteBuffer bytes = ByteBuffer.wrap(gauge("some").toByteArray());
+    return new ClientMetricsReceiver.Request(
+        Uuid.randomUuid(), owner, CLIENT, CompressionType.NONE.id, bytes, 1_000);
   }
 
   private static MetricsData gauge(String name) {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -232,6 +233,7 @@ final class LogTruncation {
   }
 
   private void replayProducers(long endOffset) throws IOException {
+    Set<Long> known = producers.ids();
     producers.clear();
     LogHistory history = new LogHistory(chain.list(), epochs.epochs());
     long logStartOffset = log.integrity().durableLogStartOffset();
@@ -248,5 +250,6 @@ final class LogTruncation {
                 snapshots, producers, history, log.config(), logStartOffset, Long.MAX_VALUE)
             .upTo(endOffset, usable);
     log.integrity().replayedAcross(firstDamaged);
+    producers.expireAgain(log.nowMs(), log.config().producerIdExpirationMs(), known);
   }
 }

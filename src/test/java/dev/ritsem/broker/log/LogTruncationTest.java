@@ -32,6 +32,30 @@ class LogTruncationTest extends LogFixture {
   private static final long PRODUCER = 7;
 
   @Test
+  void expiredProducersDoNotComeBack() {
+    log.appendAsLeader(TestBatches.idempotent(PRODUCER, 0, 0, NOW_MS, 1), 0);
+    append("diverged");
+    clock.advanceMs(config.producerIdExpirationMs());
+    killAndReopen();
+    assertThat(log.producers().listing()).isEmpty();
+
+    log.truncateTo(1);
+
+    assertThat(log.producers().listing()).isEmpty();
+  }
+
+  @Test
+  void aKnownProducerOfOldRecordsStays() {
+    clock.advanceMs(config.producerIdExpirationMs());
+    log.appendAsLeader(TestBatches.idempotent(PRODUCER, 0, 0, NOW_MS, 1), 0);
+    append("diverged");
+
+    log.truncateTo(1);
+
+    assertThat(log.producers().listing()).hasSize(1);
+  }
+
+  @Test
   void aTruncationThatFailsLowersTheConfirmedEnd() {
     fill(10);
     disk.refuseForce(true);

@@ -17,9 +17,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -134,6 +136,11 @@ public final class ProducerStates {
 
   public Collection<ProducerState> all() {
     return Collections.unmodifiableCollection(producers.values());
+  }
+
+  /** A copy of the producers' ids. */
+  public Set<Long> ids() {
+    return new HashSet<>(producers.keySet());
   }
 
   @Nullable ProducerState find(long producerId) {
@@ -443,6 +450,19 @@ public final class ProducerStates {
     }
     unknownProducers.clearIfFull();
     return removeIf(producer -> nowMs - producer.lastTimestamp() >= expirationMs);
+  }
+
+  /**
+   * Removes the expired producers that a replay has brought back.
+   *
+   * @param known the producers before the replay. They stay, because one that copies old records
+   *     looks idle, and may be about to repeat a batch
+   */
+  public void expireAgain(long nowMs, long expirationMs, Set<Long> known) {
+    removeIf(
+        producer ->
+            nowMs - producer.lastTimestamp() >= expirationMs
+                && !known.contains(producer.producerId()));
   }
 
   /** Whether producers should {@linkplain #expireEarly expire early}. */

@@ -155,6 +155,8 @@ final class SegmentChain {
     for (Segment closed : segments.subList(0, segments.size() - 1)) {
       closed.indexFiles().forEach(IndexFile::unloadIfUnused);
     }
+    // A reader of an older view may have loaded them again.
+    deleted.list().forEach(Segment::unloadIndexes);
   }
 
   /** Closes the active segment and begins one at an offset. If it fails, all is as before. */
@@ -318,6 +320,7 @@ final class SegmentChain {
   void markDeleted(Segment gone, LogConfig config, long nowMs) throws IOException {
     recentFiles.drop(gone.file());
     gone.markDeleted();
+    gone.unloadIndexes();
     deleted.add(gone, nowMs, config.fileDeleteDelayMs());
   }
 

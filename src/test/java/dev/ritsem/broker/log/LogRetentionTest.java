@@ -25,6 +25,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LogRetentionTest extends LogFixture {
 
   @Test
+  void deletedSegmentsDoNotKeepTheirIndexesInMemory() throws IOException {
+    fill(100);
+    log.flush();
+    Segment first = log.published().segments().get(0);
+    assertThat(first.timeIndex().last()).isNotNull();
+    log.deleteRecordsBefore(100);
+
+    assertThat(log.applyRetention()).isPositive();
+    assertThat(loadsIndex(first)).isTrue();
+
+    log.footprint().closeIdleFiles();
+    log.footprint().closeIdleFiles();
+    assertThat(loadsIndex(first)).as("after a late reader").isTrue();
+  }
+
+  private boolean loadsIndex(Segment segment) throws IOException {
+    long before = disk.bytesRead();
+    return segment.timeIndex().last() != null && disk.bytesRead() > before;
+  }
+
+  @Test
   void hidesDeletedRecordsAndThenRemovesTheirSegments() {
     List<String> all = fill(100);
 

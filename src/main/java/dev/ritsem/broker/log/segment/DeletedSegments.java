@@ -36,6 +36,10 @@ public final class DeletedSegments {
     return waiting.size();
   }
 
+  public synchronized List<Segment> list() {
+    return waiting.stream().map(Waiting::segment).toList();
+  }
+
   /**
    * Removes the files of segments whose delay has expired.
    *

@@ -617,6 +617,11 @@ public final class Log implements Checkpointed {
     return flusher.isDue(view, config, clock.nowMs());
   }
 
+  /** Whether the next flush has more to force than the active segment. Any thread. */
+  public boolean hasUnflushedClosedSegments() {
+    return flusher.lacksClosedSegments(view);
+  }
+
   /**
    * Closes the log in order: everything is flushed and the producers' state written down, so the
    * next start has nothing to scan. The name of the partition's directory is left to {@link

@@ -75,13 +75,18 @@ public final class LogFlusher {
 
   /** See {@link Log#flushDue}. */
   public boolean isDue(PublishedView now, LogConfig config, long nowMs) {
-    if (now.segments().get(now.segments().size() - 1).baseOffset() > closedUpTo()) {
+    if (lacksClosedSegments(now)) {
       return true;
     }
     long unflushed = now.logEndOffset() - recoveryPoint();
     return unflushed > 0
         && (unflushed >= config.flushMessages()
             || (config.flushMs() < Long.MAX_VALUE && nowMs - lastFlushMs >= config.flushMs()));
+  }
+
+  /** Whether closed segments wait for a flush. */
+  public boolean lacksClosedSegments(PublishedView now) {
+    return now.segments().get(now.segments().size() - 1).baseOffset() > closedUpTo();
   }
 
   /** The log was truncated: lowers the flushed offsets. */

@@ -101,10 +101,14 @@ final class LogTasks {
   }
 
   private Executor executorOf(Task task, Log log) {
-    boolean appendsWait = task == Task.FLUSH && log.config().flushMessages() < Long.MAX_VALUE;
-    return appendsWait
+    return task == Task.FLUSH && flushesInRound(log)
         ? flush -> home.flushes().execute(flush, blockingIo, owner.getExecutionContext())
         : blockingIo;
+  }
+
+  /** Appends may wait for the flush. But closed segments can be many, and all logs would wait. */
+  static boolean flushesInRound(Log log) {
+    return log.config().flushMessages() < Long.MAX_VALUE && !log.hasUnflushedClosedSegments();
   }
 
   /** The owner has got {@link LogOwnerCommand.TaskDone}. */

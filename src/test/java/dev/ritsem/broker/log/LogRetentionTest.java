@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.manifest.OpenState;
@@ -23,6 +24,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rolling, retention, and the deletion of records. */
 class LogRetentionTest extends LogFixture {
+
+  @Test
+  void readsOnlyTheHeadersOfLargeBatches() {
+    int batchBytes = 500_000;
+    config = LogConfig.defaults().with(TopicSettings.RETENTION_MS, 1_000L);
+    closeAndReopen();
+    for (int segment = 0; segment < 4; segment++) {
+      append("x".repeat(batchBytes));
+      log.roll();
+    }
+    log.flush();
+    clock.advanceMs(10_000);
+    long before = disk.bytesRead();
+
+    assertThat(log.applyRetention()).isEqualTo(4);
+
+    assertThat(disk.bytesRead() - before).isLessThan(batchBytes);
+  }
 
   @Test
   void deletedSegmentsDoNotKeepTheirIndexesInMemory() throws IOException {

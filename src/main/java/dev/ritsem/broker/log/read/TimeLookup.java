@@ -14,6 +14,7 @@ import dev.ritsem.wire.record.RecordIterator;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,8 +95,16 @@ public final class TimeLookup {
 
   /** Moves to the next batch, unless that is damaged; then the segment becomes suspect. */
   private boolean nextIntact(int index, BatchScanner batches) throws IOException {
+    return nextIntact(index, batches, header -> true);
+  }
+
+  /** The same, but only the checksums of some batches are verified. */
+  private boolean nextIntact(int index, BatchScanner batches, Predicate<RecordBatch> isChecked)
+      throws IOException {
     boolean found = batches.next();
-    if (found ? batches.hasValidChecksum() : batches.isAtEnd()) {
+    if (found
+        ? !isChecked.test(batches.batch()) || batches.hasValidChecksum()
+        : batches.isAtEnd()) {
       return found;
     }
     view.segments().get(index).health().suspect();
@@ -119,7 +128,8 @@ public final class TimeLookup {
 
   /**
    * The largest timestamp of a closed segment by its time index, -1 if that has no entry. Empty if
-   * an index is damaged. Reads only the batches behind the last index entry.
+   * an index is damaged. Reads only the batches behind the last index entry, and of large ones only
+   * the header.
    */
   public OptionalLong largestIndexedTimestamp(int index) throws IOException {
     Segment segment = view.segments().get(index);
@@ -131,7 +141,8 @@ public final class TimeLookup {
             ? OptionalLong.empty()
             : OptionalLong.of(RecordBatch.NO_TIMESTAMP);
       }
-      return isConfirmed(index, file, last) && !hasLostEntries(index, file, last)
+      return isConfirmed(index, file, last)
+              && !hasLostEntries(index, file, last, header -> needsChecksum(header, last))
           ? OptionalLong.of(last.timestampMs())
           : OptionalLong.empty();
     } finally {
@@ -140,14 +151,31 @@ public final class TimeLookup {
   }
 
   /** The last entry of a closed segment is the largest one. */
-  private boolean hasLostEntries(int index, DiskFile file, TimeIndex.Entry last)
+  private boolean hasLostEntries(
+      int index, DiskFile file, TimeIndex.Entry last, Predicate<RecordBatch> isChecked)
       throws IOException {
     Segment segment = view.segments().get(index);
-    if (largestFrom(index, file, lastIndexedOffset(segment)) > last.timestampMs()) {
-      segment.indexIsDamaged();
-      return true;
+    int start = positionOf(index, file, lastIndexedOffset(segment));
+    if (start == SegmentLookup.NOT_FOUND) {
+      return false;
+    }
+    BatchScanner batches = scanner(index, file, start);
+    while (nextIntact(index, batches, isChecked)) {
+      if (batches.batch().newestRecordTimestamp() > last.timestampMs()) {
+        segment.indexIsDamaged();
+        return true;
+      }
     }
     return false;
+  }
+
+  /**
+   * Only intact batches are indexed, so a large one is not read if its header agrees with the
+   * index.
+   */
+  private static boolean needsChecksum(RecordBatch header, TimeIndex.Entry last) {
+    return header.sizeInBytes() <= BatchScanner.HEADERS_BUFFER_BYTES
+        || header.newestRecordTimestamp() > last.timestampMs();
   }
 
   private long largestTimestamp(int index, DiskFile file) throws IOException {
@@ -167,7 +195,7 @@ public final class TimeLookup {
     if (!isClosed(index)) {
       return Math.max(last.timestampMs(), largestFrom(index, file, last.offset()));
     }
-    return hasLostEntries(index, file, last)
+    return hasLostEntries(index, file, last, header -> true)
         ? largestFrom(index, file, segment.baseOffset())
         : last.timestampMs();
   }

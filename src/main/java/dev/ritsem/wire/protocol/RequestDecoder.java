@@ -39,10 +39,11 @@ public final class RequestDecoder {
 
   private static final byte[] NO_CLIENT_ID = new byte[0];
 
-  /** In these, a broker's tagged field can name the user who pays. */
-  private static final Set<ApiKeys> WITH_PAYER =
+  /** In these, a broker's tagged field can name the user who pays, or ask for expired records. */
+  private static final Set<ApiKeys> WITH_BROKER_TAGS =
       EnumSet.of(
           ApiKeys.PRODUCE,
+          ApiKeys.FETCH,
           ApiKeys.LIST_OFFSETS,
           ApiKeys.ENVELOPE,
           ApiKeys.OFFSET_COMMIT,
@@ -117,7 +118,7 @@ public final class RequestDecoder {
     if (api.requestHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER) {
       skipTags(reader);
     }
-    if (WITH_PAYER.contains(api)) {
+    if (WITH_BROKER_TAGS.contains(api)) {
       reader.keepUnknownTags();
     }
     ApiMessage body = EmptyRequests.of(api);

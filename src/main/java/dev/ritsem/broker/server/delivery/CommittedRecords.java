@@ -16,6 +16,7 @@ import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.FetchedBatches;
 import dev.ritsem.wire.routing.ReadRecords;
 import dev.ritsem.wire.routing.RecordRequests;
+import dev.ritsem.wire.routing.WithExpiredTag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -121,7 +122,8 @@ final class CommittedRecords {
   }
 
   /**
-   * Reads committed records from an offset on; none at the end.
+   * Reads committed records from an offset on; none at the end. Expired ones are among them: on the
+   * leader's event loop, the work to remove them would not count as this topic's.
    *
    * @param mayHold decides on the size of the response, whose first batch may exceed the maximum,
    *     and then on that of its records, of large ones before they are decompressed. If it refuses,
@@ -130,6 +132,7 @@ final class CommittedRecords {
   CompletionStage<Fetched> fetch(long offset, int maxBytes, LongPredicate mayHold) {
     FetchRequestData request =
         requests().fetch(id.partition(), offset, maxBytes, IsolationLevel.READ_COMMITTED);
+    WithExpiredTag.add(request);
     return askLeader(ApiKeys.FETCH, request)
         .thenApply(response -> copy((FetchResponseData) response, mayHold))
         .thenApplyAsync(batches -> fetched(batches, offset, mayHold), blocking);

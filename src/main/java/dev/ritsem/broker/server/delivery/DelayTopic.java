@@ -6,6 +6,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -79,6 +80,14 @@ final class DelayTopic {
 
   private String groupId() {
     return "ritsem.delivery." + name;
+  }
+
+  /** The time to live of the delayed records; -1 for no limit. */
+  long recordTtlMs() {
+    String text = records.topic().configs().get(TopicSettings.RECORD_TTL_MS.name());
+    return text == null
+        ? TopicSettings.RECORD_TTL_MS.defaultValue()
+        : TopicSettings.RECORD_TTL_MS.read(text);
   }
 
   /** The delayed records. */

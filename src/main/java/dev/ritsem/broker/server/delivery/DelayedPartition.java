@@ -293,13 +293,18 @@ final class DelayedPartition {
 
   private CompletionStage<Long> onRead(
       DeliverySchedule known, CommittedRecords.Fetched read, Step step) {
+    long nowMs = clock.nowMs();
+    long ttlMs = source.recordTtlMs();
     long next = read.next();
     for (LogRecord record : read.records()) {
       if (!known.mayRead()) {
         next = record.offset();
         break;
       }
-      known.add(new WaitingRecord(DeliveryHeaders.dueMs(record), record.offset(), sizeOf(record)));
+      if (ttlMs < 0 || !ExpiredRecords.isExpired(record, ttlMs, nowMs)) {
+        known.add(
+            new WaitingRecord(DeliveryHeaders.dueMs(record), record.offset(), sizeOf(record)));
+      }
     }
     long before = known.next();
     known.readTo(next);
@@ -402,13 +407,14 @@ final class DelayedPartition {
   private CompletionStage<Long> append(
       DeliverySchedule known, List<WaitingRecord> due, Map<Long, LogRecord> records) {
     long nowMs = clock.nowMs();
+    long ttlMs = source.recordTtlMs();
     BatchRules rules = target.view().config().batchRules();
     List<WaitingRecord> taken = new ArrayList<>();
     List<LogRecord> toAppend = new ArrayList<>();
     long bytes = RecordBatch.HEADER_BYTES + ROOM_FOR_STATE_BYTES;
     for (WaitingRecord waiting : due) {
       LogRecord record = records.get(waiting.offset());
-      if (record != null && !DeliveryHeaders.isExpired(record, nowMs)) {
+      if (record != null && !ExpiredRecords.isExpired(record, ttlMs, nowMs)) {
         bytes += sizeOf(record);
         if (bytes > rules.maxMessageBytes() && !toAppend.isEmpty()) {
           break;

@@ -143,8 +143,7 @@ public final class ExpiredRecords {
     try (RecordIterator records = RecordIterator.outlines(batch)) {
       while (records.hasNext()) {
         LogRecord record = records.next();
-        boolean tooOld = record.timestamp() >= 0 && record.timestamp() <= expiredMs;
-        if (tooOld || DeliveryHeaders.isExpired(record, nowMs)) {
+        if (isExpired(record, config.recordTtlMs(), nowMs)) {
           expired.set((int) (record.offset() - batch.baseOffset()));
         }
       }
@@ -159,6 +158,16 @@ public final class ExpiredRecords {
     return filter.keepsNone()
         ? null
         : filter.write(CompressionLevels.DEFAULTS, CompressionTime.onEventLoop(clock), memory);
+  }
+
+  /**
+   * Whether a record has expired, by its age or its header.
+   *
+   * @param ttlMs negative for no limit on the age
+   */
+  static boolean isExpired(LogRecord record, long ttlMs, long nowMs) {
+    boolean tooOld = ttlMs >= 0 && record.timestamp() >= 0 && record.timestamp() <= nowMs - ttlMs;
+    return tooOld || DeliveryHeaders.isExpired(record, nowMs);
   }
 
   private static ByteBuffer bytes(RecordBatch batch) {

@@ -22,6 +22,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.PayerTag;
+import dev.ritsem.wire.routing.WithExpiredTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,7 +58,7 @@ class DelayedPartitionTest {
   private final CoreController controller = CoreController.ofBrokers(1);
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
   private final MemoryBudget budget = MemoryBudget.unlimited();
-  private final TopicImage delayed = created("t.delayed");
+  private TopicImage delayed = created("t.delayed");
   private final LedPartition target =
       new LedPartition(new TopicIdPartition(created("t").id(), "t", 0));
 
@@ -68,6 +69,7 @@ class DelayedPartitionTest {
   private long fetchedTo;
 
   private long fetchMs = 30;
+  private boolean areExpiredWanted;
   private String payerOfState = "";
   private final List<String> allSaved = new ArrayList<>();
 
@@ -178,6 +180,37 @@ class DelayedPartitionTest {
     assertThat(allSaved).hasSizeGreaterThan(1).allMatch(text -> text.length() == saved.length());
   }
 
+  @Test
+  void recordsThatHaveOutlivedTheDelayTopicsTtlAreNotScheduled() {
+    delayed = created("brief.delayed", Map.of("ritsem.record.ttl.ms", "50"));
+    fetchMs = 0;
+    DelayedPartition partition = leading(-RECORDS);
+
+    for (int i = 0; i < 2 * RECORDS; i++) {
+      step(partition);
+    }
+
+    assertThat(delivered()).hasSize(49).allMatch(offset -> rankOf(offset) > RECORDS - 50);
+    assertThat(areExpiredWanted).as("the leader's event loop does not filter").isTrue();
+  }
+
+  @Test
+  void recordsThatExpireWhileTheyWaitAreNotDelivered() {
+    delayed = created("brief.delayed", Map.of("ritsem.record.ttl.ms", "50"));
+    fetchMs = 0;
+    DelayedPartition partition = leading(1);
+    while (fetchedTo < RECORDS) {
+      step(partition);
+    }
+    clock.advanceMs(RECORDS);
+
+    for (int i = 0; i < 2 * RECORDS; i++) {
+      step(partition);
+    }
+
+    assertThat(delivered()).hasSize(50).allMatch(offset -> rankOf(offset) >= RECORDS - 50);
+  }
+
   private static long rankOf(long offset) {
     return offset * 77 % RECORDS;
   }
@@ -187,7 +220,11 @@ class DelayedPartitionTest {
   }
 
   private TopicImage created(String name) {
-    controller.create(new NewTopic(name, 1, 1, List.of(), Map.of()));
+    return created(name, Map.of());
+  }
+
+  private TopicImage created(String name, Map<String, String> configs) {
+    controller.create(new NewTopic(name, 1, 1, List.of(), configs));
     return Objects.requireNonNull(TopicsImage.of(controller.image()).find(name));
   }
 
@@ -211,6 +248,7 @@ class DelayedPartitionTest {
 
   private ApiMessage answer(ApiMessage request, long firstDueMs) {
     if (request instanceof FetchRequestData fetch) {
+      areExpiredWanted = WithExpiredTag.isIn(fetch);
       return fetched(fetch.topics().get(0).partitions().get(0).fetchOffset(), firstDueMs);
     } else if (request instanceof ListOffsetsRequestData) {
       var first = List.of(new ListOffsetsPartitionResponse().setOffset(0));

@@ -29,6 +29,7 @@ import dev.ritsem.broker.server.quota.ConnectionQuota;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordsSlice;
+import dev.ritsem.wire.routing.WithExpiredTag;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,7 @@ final class FetchOperation implements Runnable {
   private final int minBytes;
   private final int maxWaitMs;
   private final boolean readCommitted;
+  private final boolean keepsExpired;
   private final TopicPermissions permissions;
 
   /** Null if consumers are not sent to other replicas, or this one names no rack. */
@@ -129,6 +131,9 @@ final class FetchOperation implements Runnable {
     this.minBytes = Math.min(request.minBytes(), responseBytesMax);
     this.maxWaitMs = request.maxWaitMs();
     this.readCommitted = request.isolationLevel() == READ_COMMITTED;
+    this.keepsExpired =
+        WithExpiredTag.isIn(request)
+            && context.access().allowsQuietlyOnCluster(AclOperation.CLUSTER_ACTION);
     this.permissions =
         request.replicaId() >= 0 || request.replicaState().replicaId() >= 0
             ? TopicPermissions.ofBrokers(context.access())
@@ -334,6 +339,11 @@ final class FetchOperation implements Runnable {
     }
   }
 
+  private WireRecords toSend(RecordsSlice records, PartitionView view) {
+    return new WireRecords(
+        keepsExpired ? records : expired.removeFrom(records, view.config(), reply.account()));
+  }
+
   private void read(
       FetchedPartition wanted, PartitionView view, PartitionData part, boolean offsetsOnly) {
     int limit = Math.min(responseBytesMax, ExpiredRecords.responseBytesMax(view.config()));
@@ -356,11 +366,7 @@ final class FetchOperation implements Runnable {
     part.setHighWatermark(read.highWatermark())
         .setLastStableOffset(read.lastStableOffset())
         .setLogStartOffset(read.logStartOffset())
-        .setRecords(
-            read.log().isEmpty()
-                ? NO_RECORDS
-                : new WireRecords(
-                    expired.removeFrom(read.log().records(), view.config(), reply.account())));
+        .setRecords(read.log().isEmpty() ? NO_RECORDS : toSend(read.log().records(), view));
     answerAtOnce |= minBytes > 1 && isCatchingUp(view, read);
     // More than the topic's limit would never come.
     answerAtOnce |=

@@ -7,6 +7,8 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.LogView;
@@ -14,8 +16,11 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
@@ -26,8 +31,10 @@ import dev.ritsem.testing.Replaced;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordsSlice;
+import dev.ritsem.wire.routing.WithExpiredTag;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -40,11 +47,15 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.junit.jupiter.api.Test;
 
 class FetchOperationTest {
@@ -196,8 +207,48 @@ class FetchOperationTest {
     Reference.reachabilityFence(handler);
   }
 
+  @Test
+  void onlyABrokerCanAskForExpiredRecords() {
+    led.configure(LogConfig.defaults().with(TopicSettings.RECORD_TTL_MS, 0L));
+    LogView log =
+        new SlowLog(() -> {}).append(Compression.NONE, 1, 0).partition().view().leaderLog(-1);
+    Connection user =
+        new SomeConnection("PLAINTEXT", null, RequestServices.NONE.with(allowingOnlyToRead()));
+    FetchRequestData tagged = new FetchRequestData();
+    WithExpiredTag.add(tagged);
+
+    assertThat(bytesOf(fetchCommitted(log, 1, 1_000))).isEqualTo(RecordBatch.HEADER_BYTES);
+    assertThat(bytesOf(fetchCommitted(log, 1, 1_000, tagged, user)))
+        .isEqualTo(RecordBatch.HEADER_BYTES);
+    assertThat(bytesOf(fetchCommitted(log, 1, 1_000, tagged, new ClosableConnection())))
+        .isGreaterThan(RecordBatch.HEADER_BYTES);
+  }
+
+  private static Authorizer allowingOnlyToRead() {
+    return (Authorizer)
+        Proxy.newProxyInstance(
+            Authorizer.class.getClassLoader(),
+            new Class<?>[] {Authorizer.class},
+            (proxy, method, all) ->
+                ((List<?>) all[1])
+                    .stream()
+                        .map(action -> ((Action) action).operation() == AclOperation.READ)
+                        .map(may -> may ? AuthorizationResult.ALLOWED : AuthorizationResult.DENIED)
+                        .toList());
+  }
+
+  private static int bytesOf(FetchResponseData response) {
+    return response.responses().get(0).partitions().get(0).records().sizeInBytes();
+  }
+
   /** From partitions that all have this log. */
   private FetchResponseData fetchCommitted(LogView log, int partitions, int maxBytes) {
+    return fetchCommitted(
+        log, partitions, maxBytes, new FetchRequestData(), new ClosableConnection());
+  }
+
+  private FetchResponseData fetchCommitted(
+      LogView log, int partitions, int maxBytes, FetchRequestData request, Connection connection) {
     PartitionView view = led.view();
     Supplier<Partition> partition =
         () ->
@@ -233,11 +284,11 @@ class FetchOperationTest {
             clock,
             new Random(1)),
         12,
-        new FetchRequestData()
+        request
             .setIsolationLevel(READ_COMMITTED)
             .setTopics(List.of(new FetchTopic().setTopic("t").setPartitions(wanted))),
         FetchResponseData.class,
-        new ClosableConnection());
+        connection);
   }
 
   @Test

@@ -110,7 +110,8 @@ public final class ExpiredRecords {
           break;
         }
         kept.add(bytes(remaining));
-        keptBytes += remaining.sizeInBytes();
+        // A rewritten batch has a buffer of its own, which can be much larger.
+        keptBytes += remaining == batch ? batch.sizeInBytes() : remaining.buffer().capacity();
       } else if (!RecordBatch.fits(all, position)
           || isWorkUsedUp
           || (kept.isEmpty() && IntactBatches.mayHaveMoved(RecordBatch.at(all, position), batch))) {

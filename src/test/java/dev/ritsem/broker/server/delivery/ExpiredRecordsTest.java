@@ -107,6 +107,22 @@ class ExpiredRecordsTest {
     assertThat(removeSlowly(slice)).map(RecordBatch::nextOffset).containsExactly(11L);
   }
 
+  @Test
+  void tinyRewrittenBatchesCountWithTheirBuffers() throws IOException {
+    int count = 10_000;
+    ByteBuffer one = batch(Compression.NONE, 0, new Timed(oldMs, 0), new Timed(nowMs, 0));
+    ByteBuffer all = ByteBuffer.allocate(count * one.remaining());
+    for (int i = 0; i < count; i++) {
+      all.put(at(2L * i, one.duplicate()));
+    }
+
+    List<Long> sent =
+        offsets(batches(expired.removeFrom(new MemoryRecordsSlice(all.flip()), CONFIG, USER)));
+
+    assertThat(sent.size()).as("each has a buffer of 512 bytes").isEqualTo((4 << 20) / 512 + 1);
+    assertThat(sent).startsWith(1L).endsWith(2L * sent.size() - 1);
+  }
+
   /** A second passes whenever the time is read. */
   private List<RecordBatch> removeSlowly(RecordsSlice slice) throws IOException {
     Clock hasty =

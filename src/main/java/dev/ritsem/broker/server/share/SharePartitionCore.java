@@ -28,8 +28,11 @@ final class SharePartitionCore {
   /** The result of {@link #acknowledge} if nothing has to be written. */
   static final long NO_WRITE = 0;
 
-  /** A range in flight, with its copy in a write; or a record that waits for its key. */
-  private static final int ENTRY_BYTES = 200;
+  /** A range in flight, with its copy in a write. */
+  private static final int RANGE_BYTES = 200;
+
+  /** An unfinished record in the order of keys, with a queue of its own. */
+  private static final int KEYED_RECORD_BYTES = 320;
 
   private final InFlightRecords records;
   private ShareLimits limits;
@@ -477,7 +480,8 @@ final class SharePartitionCore {
   /** About how much heap it would take after these acknowledgements, at most. */
   long heapBytesAfter(List<AcknowledgedRange> ranges) {
     long splits = ranges.stream().mapToLong(AcknowledgedRange::splitsMax).sum();
-    return (records.all().size() + splits + (keyOrder == null ? 0 : keyOrder.size())) * ENTRY_BYTES;
+    long keyed = keyOrder == null ? 0 : keyOrder.size();
+    return (records.all().size() + splits) * RANGE_BYTES + keyed * KEYED_RECORD_BYTES;
   }
 
   /** The number of offsets in flight, with finished ones in between. */

@@ -232,6 +232,18 @@ class SharePartitionCoreTest {
   }
 
   @Test
+  void aRecordInKeyOrderCountsWithItsQueue() {
+    SharePartitionCore ordered =
+        core(
+            new ShareLimits(LOCK_MS, 2, IN_FLIGHT_MAX, /* isOrderedByKey= */ true, false),
+            List.of());
+
+    acquire(ordered, "a", 0, Log.of(0, 9));
+
+    assertThat(ordered.heapBytesAfter(List.of())).isGreaterThanOrEqualTo(10 * 300);
+  }
+
+  @Test
   void theNextRecordOfAKeyWaitsUntilTheFirstIsStored() {
     SharePartitionCore ordered =
         core(

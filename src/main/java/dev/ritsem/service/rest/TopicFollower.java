@@ -193,7 +193,7 @@ final class TopicFollower {
       return CompletableFuture.completedFuture(NONE);
     }
     return reader
-        .read(partition, offset, STEP_BYTES, memory)
+        .read(partition, offset, STEP_BYTES, memory, client.turns())
         .thenComposeAsync(
             read ->
                 decode(partition, read).thenApply(found -> events(partition, offset, read, found)),

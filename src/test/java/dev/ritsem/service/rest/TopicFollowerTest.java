@@ -8,6 +8,7 @@ import akka.stream.javadsl.Sink;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -26,8 +27,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
@@ -51,6 +55,7 @@ class TopicFollowerTest {
   private final ActorTestKit kit = ActorTestKit.create();
   private final MemoryBudget memory = new MemoryBudget(20 << 20);
   private SimpleRecord record = new SimpleRecord("needle".getBytes(UTF_8));
+  private final BlockingQueue<Runnable> waitingTurns = new LinkedBlockingQueue<>();
   private int copies = 1;
   private Clock clock = new ManualClock(0);
   private final BrokerClient brokers =
@@ -61,12 +66,27 @@ class TopicFollowerTest {
     kit.shutdownTestKit();
   }
 
+  private Runnable nextTurn() throws InterruptedException {
+    return Objects.requireNonNull(waitingTurns.poll(LIMIT_S, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void batchesAreInflatedInATurnOfTheUser() throws Exception {
+    var read =
+        reader()
+            .read(new TopicPartition(TOPIC, 0), 0, 1, PeakMemory.uncharged(), waitingTurns::add);
+
+    assertThat(read).isNotDone();
+    nextTurn().run();
+    assertThat(read).isCompleted();
+  }
+
   @Test
   void recordsAreFilteredInATurnOfTheUser() throws Exception {
-    CompletableFuture<Runnable> turn = new CompletableFuture<>();
-    CompletableFuture<byte[]> last = follow(/* cloudEvents= */ false, turn::complete);
+    CompletableFuture<byte[]> last = follow(/* cloudEvents= */ false, waitingTurns::add);
+    nextTurn().run();
 
-    Runnable filtering = turn.get(LIMIT_S, TimeUnit.SECONDS);
+    Runnable filtering = nextTurn();
     assertThat(last).isNotDone();
     filtering.run();
 
@@ -88,7 +108,7 @@ class TopicFollowerTest {
                 })
             .get(LIMIT_S, TimeUnit.SECONDS);
 
-    assertThat(turns).hasValue(3);
+    assertThat(turns).as("one to inflate and one to decode for each").hasValue(6);
     assertThat(new String(last, UTF_8)).startsWith("id: 0:3").containsOnlyOnce("needle");
   }
 
@@ -113,10 +133,10 @@ class TopicFollowerTest {
   @Test
   void aLargeRecordIsChargedWhileItWaitsForItsTurn() throws Exception {
     record = new SimpleRecord("needle".repeat(250_000).getBytes(UTF_8));
-    CompletableFuture<Runnable> turn = new CompletableFuture<>();
-    CompletableFuture<byte[]> last = follow(/* cloudEvents= */ false, turn::complete);
+    CompletableFuture<byte[]> last = follow(/* cloudEvents= */ false, waitingTurns::add);
+    nextTurn().run();
 
-    Runnable filtering = turn.get(LIMIT_S, TimeUnit.SECONDS);
+    Runnable filtering = nextTurn();
     assertThat(memory.used()).isGreaterThan(7_500_000);
     filtering.run();
 
@@ -131,7 +151,10 @@ class TopicFollowerTest {
     TopicReader reader = reader();
 
     // No record is wanted, so only the copy takes memory.
-    assertThat(reader.inTurn("ada", peak -> reader.read(new TopicPartition(TOPIC, 0), 0, 0, peak)))
+    assertThat(
+            reader.inTurn(
+                "ada",
+                peak -> reader.read(new TopicPartition(TOPIC, 0), 0, 0, peak, Runnable::run)))
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(RetriableException.class);

@@ -64,8 +64,8 @@ public final class TopicReader {
   }
 
   /**
-   * Runs work that holds what it has read, once the user has few enough of those. The caller has
-   * one at a time for each consumer or stream, whose number is limited.
+   * Runs work that holds what it has read, once the user has few enough of those. The caller must
+   * bound the work that waits.
    *
    * @param work gets the memory for its reads, which is held until it ends
    */
@@ -86,11 +86,12 @@ public final class TopicReader {
    * goes on with those that are left.
    *
    * @param bytesMax ends with the record that reaches this size
+   * @param turns of the user; they inflate the batches, which can take long
    * @return fails with a retriable exception if there is no leader now, or no memory for a large
    *     batch
    */
   public CompletionStage<ReadRecords> read(
-      TopicPartition partition, long offset, int bytesMax, PeakMemory memory) {
+      TopicPartition partition, long offset, int bytesMax, PeakMemory memory, Executor turns) {
     TopicLeaders topic = topic(partition.topic());
     BrokerId leader = topic.leader(partition.partition());
     if (leader == null) {
@@ -103,9 +104,10 @@ public final class TopicReader {
             FETCH_BYTES_MAX,
             IsolationLevel.READ_COMMITTED,
             memory)
-        .thenApply(
+        .thenApplyAsync(
             fetched ->
-                ReadRecords.of(fetched.batches(), offset, fetched.aborted(), bytesMax, memory))
+                ReadRecords.of(fetched.batches(), offset, fetched.aborted(), bytesMax, memory),
+            turns)
         .handle(
             (read, failure) ->
                 failure == null

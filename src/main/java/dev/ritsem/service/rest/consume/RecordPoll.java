@@ -28,7 +28,8 @@ final class RecordPoll {
 
   /**
    * @param positions where to read, in the order in which to read
-   * @param threads decode the records; schemas and permissions may arrive on an event loop
+   * @param threads inflate and decode the records; schemas and permissions may arrive on an event
+   *     loop
    */
   RecordPoll(
       TopicReader reader,
@@ -64,7 +65,7 @@ final class RecordPoll {
     }
     TopicPartition partition = starts.get(0).getKey();
     return reader
-        .read(partition, starts.get(0).getValue(), Math.max(1, records.room()), memory)
+        .read(partition, starts.get(0).getValue(), Math.max(1, records.room()), memory, threads)
         .thenCompose(
             read -> records.prepare(read).thenApplyAsync(prepared -> add(partition, read), threads))
         .thenCompose(

@@ -98,7 +98,7 @@ class RecordPollTest {
   }
 
   @Test
-  void recordsAreNotDecodedOnTheThreadThatBringsTheirSchemas() {
+  void recordsAreInflatedAndDecodedInTurnsOfTheUser() {
     AtomicInteger tasks = new AtomicInteger();
     threads =
         task -> {
@@ -107,7 +107,7 @@ class RecordPollTest {
         };
 
     assertThat(poll()).hasSize(2);
-    assertThat(tasks).hasValue(2);
+    assertThat(tasks).as("two for each partition").hasValue(4);
   }
 
   private Map<TopicPartition, Long> poll() {

@@ -1,25 +1,30 @@
 package dev.ritsem.service.rest;
 
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.UserMemory;
+import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.service.ServiceContext;
+import dev.ritsem.wire.calls.KeyPage;
 import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The endpoint that reads one page of a key's records, with a {@code ReadKey} call to the leader.
  *
  * @param pending limits the number of pages in memory
+ * @param turns limits the number of pages of a user that are read or parsed
  * @param threads parse the leaders' responses, which is too slow for an event loop
  * @param decoders decode the records of pages
  */
@@ -29,6 +34,7 @@ record KeyReadRoute(
     UserTopics topics,
     UserQuotas quotas,
     UserMemory pending,
+    TopicReader turns,
     Executor threads,
     UserThreads decoders) {
   private static final int RECORDS_MAX = 1_000;
@@ -54,22 +60,41 @@ record KeyReadRoute(
     KeyReader reader = new KeyReader(PayerTag.on(ApiKeys.ENVELOPE, leaders, call::owner), threads);
     KeyPageReply reply =
         new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()), node.clock());
-    return pending.during(
+    Supplier<CompletionStage<KeyPage>> page =
+        () ->
+            node.retries()
+                .run("Reading the key", () -> reader.read(topics.existing(read.topic()), read))
+                .thenApply(
+                    found -> {
+                      int unused = quotas.read(call.access(), reply.storedBytes(found));
+                      return found;
+                    });
+    return pending.holding(
         call.owner(),
         READING_BYTES,
-        () ->
+        claim ->
             quotas
                 .mayRead(call.access())
-                .thenCompose(
-                    may ->
-                        node.retries()
-                            .run(
-                                "Reading the key",
-                                () -> reader.read(topics.existing(read.topic()), read)))
+                .thenCompose(may -> inTurn(call.owner(), claim, page, reply)));
+  }
+
+  /**
+   * Reads a page and writes it. A record with many headers takes many times the size of a page,
+   * which shows only when it is parsed, so a user has few pages at a time.
+   */
+  CompletionStage<HttpReply> inTurn(
+      String user,
+      SharedBudget<String>.Claim claim,
+      Supplier<CompletionStage<KeyPage>> read,
+      KeyPageReply reply) {
+    return turns.inTurn(
+        user,
+        memory ->
+            read.get()
                 .thenCompose(
                     page -> {
-                      int unused = quotas.read(call.access(), reply.storedBytes(page));
-                      return reply.of(page, decoders.of(call.owner()));
+                      claim.add(Math.max(0, reply.storedBytes(page) - KeyPageReply.PAGE_BYTES));
+                      return reply.of(page, decoders.of(user));
                     }));
   }
 

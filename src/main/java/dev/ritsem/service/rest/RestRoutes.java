@@ -100,7 +100,8 @@ final class RestRoutes {
     this.appendToKey =
         new KeyAppendRoute(
             produce, new NodeConnector(keyLeaders, node.nodeId(), node.clock()), node.system());
-    this.readKey = new KeyReadRoute(node, keyLeaders, topics, quotas, memory, threads, decoders);
+    this.readKey =
+        new KeyReadRoute(node, keyLeaders, topics, quotas, memory, reader, threads, decoders);
   }
 
   LocalConsumers consumers() {

@@ -1,0 +1,103 @@
+package dev.ritsem.service.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.UserThreads;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.UserMemory;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.client.internal.browse.TopicReader;
+import dev.ritsem.node.internal.feature.ImageMetadata;
+import dev.ritsem.service.ServiceContext;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.calls.KeyPage;
+import dev.ritsem.wire.calls.KeyRead;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class KeyReadRouteTest {
+  private static final int HEADERS = 130_000;
+
+  private final MemoryBudget memory = new MemoryBudget(1L << 30);
+  private final Queue<Runnable> decoding = new ArrayDeque<>();
+  private final KeyReadRoute route = route();
+  private final KeyPageReply reply =
+      new KeyPageReply(
+          new KeyRead("topic", 0, new byte[1], 1, 1, 1, false), null, new ManualClock(0));
+  private int pagesRead;
+
+  @Test
+  void aUserHasFewParsedPagesAtATime() {
+    List<CompletionStage<HttpReply>> replies =
+        Stream.generate(() -> read("mallory", 1)).limit(15).toList();
+
+    assertThat(pagesRead).isEqualTo(4);
+    var unused = read("ada", 1);
+    assertThat(pagesRead).isEqualTo(5);
+    while (!decoding.isEmpty()) {
+      decoding.remove().run();
+    }
+    assertThat(replies).allSatisfy(one -> assertThat(one).isCompleted());
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aPageIsChargedForItsHeadersWhileItWaits() {
+    var unused = read("mallory", HEADERS);
+
+    assertThat(memory.used()).isGreaterThan(80L * HEADERS);
+  }
+
+  private CompletionStage<HttpReply> read(String user, int headers) {
+    KeyPage.KeyRecord record =
+        new KeyPage.KeyRecord(
+            1, 0, 0, null, Collections.nCopies(headers, new KeyPage.KeyHeader("h", null)));
+    return route
+        .pending()
+        .holding(
+            user,
+            KeyReadRoute.READING_BYTES,
+            claim -> route.inTurn(user, claim, () -> pageWith(record), reply));
+  }
+
+  private CompletionStage<KeyPage> pageWith(KeyPage.KeyRecord record) {
+    pagesRead++;
+    return CompletableFuture.completedFuture(new KeyPage(1, 0, 1, List.of(record)));
+  }
+
+  private KeyReadRoute route() {
+    ServiceContext node =
+        (ServiceContext)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ServiceContext.class},
+                (proxy, method, arguments) -> {
+                  throw new UnsupportedOperationException(method.getName());
+                });
+    BrokerClient brokers = (broker, api, request, version) -> new CompletableFuture<>();
+    return new KeyReadRoute(
+        node,
+        brokers,
+        new UserTopics(node),
+        new UserQuotas(node),
+        new UserMemory(memory),
+        new TopicReader(
+            brokers,
+            new BrokerId(1),
+            Runnable::run,
+            new ImageMetadata(new ImagePublisher()),
+            memory),
+        Runnable::run,
+        new UserThreads(decoding::add, 2));
+  }
+}

@@ -12,7 +12,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  *     ({@code acks=0}, or a retry of a batch that the broker stored long ago)
  * @param timestampMs the stored timestamp, in milliseconds since 1970; -1 if there is none
  * @param passThrough the value that came in with the record
- * @param rejection why the record can never be stored; empty if it is acknowledged
+ * @param rejection why the record can never be stored; empty if it is acknowledged. If many records
+ *     of one batch are rejected for different reasons, the later ones have only the general text of
+ *     their error
  */
 public record ProducerResult<K, V, P>(
     ProducerRecord<K, V> record,

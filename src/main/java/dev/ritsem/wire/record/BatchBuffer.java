@@ -95,16 +95,22 @@ final class BatchBuffer extends ByteBufferOutputStream {
     }
   }
 
-  /** Doubles the buffer; the superclass grows by a tenth, which needs more copies. */
   private boolean hasRoomFor(int length) {
-    int left = heldBytesMax - position();
-    if (droppedBytes > 0 || length > left) {
+    if (droppedBytes > 0 || length > heldBytesMax - position()) {
       droppedBytes += length;
       return false;
     }
-    if (length > remaining()) {
-      ensureRemaining(Math.max(length, Math.min(left, position())));
-    }
+    reserve(length);
     return true;
+  }
+
+  /**
+   * Makes room for so many bytes, within the bound. Doubles the buffer at least; the superclass
+   * grows by a tenth, which needs more copies.
+   */
+  void reserve(long length) {
+    if (length > remaining()) {
+      ensureRemaining((int) Math.min(heldBytesMax - position(), Math.max(length, position())));
+    }
   }
 }

@@ -175,8 +175,13 @@ public final class BatchBuilder implements AutoCloseable {
     }
     long timestampDelta = timestampMs - baseTimestamp;
     long length = 1L + Varints.sizeOf(timestampDelta) + Varints.sizeOf(count) + bodyBytes;
-    prefix.write(Math.toIntExact(length), (byte) 0, timestampDelta, count, records);
-    uncompressedBytes += Varints.sizeOf((int) length) + length;
+    long recordBytes = Varints.sizeOf(Math.toIntExact(length)) + length;
+    if (compression == Compression.NONE) {
+      // Otherwise the buffer would grow to fit a large value, and double for what follows it.
+      buffer.reserve(recordBytes);
+    }
+    prefix.write((int) length, (byte) 0, timestampDelta, count, records);
+    uncompressedBytes += recordBytes;
     maxTimestamp = Math.max(maxTimestamp, timestampMs);
     count++;
   }

@@ -71,6 +71,9 @@ public final class PendingProducerBatch {
   private long logAppendTimeMs = RecordBatch.NO_TIMESTAMP;
   private List<PendingProducerBatch> halves = List.of();
 
+  /** Shared by all parts of a batch; null unless it was split. */
+  private @Nullable KeptRejections rejections;
+
   /**
    * An empty batch.
    *
@@ -290,12 +293,13 @@ public final class PendingProducerBatch {
     this.state = State.ACKNOWLEDGED;
     this.baseOffset = baseOffset;
     this.logAppendTimeMs = logAppendTimeMs;
+    this.lastError = null;
     this.bytes = null;
   }
 
   void onRejected(ApiException cause) {
     this.state = State.REJECTED;
-    this.lastError = cause;
+    this.lastError = rejections == null ? cause : rejections.keep(cause);
     this.bytes = null;
   }
 
@@ -303,11 +307,15 @@ public final class PendingProducerBatch {
   List<PendingProducerBatch> split() {
     List<LogRecord> records = records();
     int middle = records.size() / 2;
+    if (rejections == null) {
+      rejections = new KeptRejections(recordCount);
+    }
     halves =
         List.of(
             part(records.subList(0, middle), 0),
             part(records.subList(middle, records.size()), middle));
     state = State.SPLIT;
+    lastError = null;
     bytes = null;
     return halves;
   }
@@ -327,6 +335,7 @@ public final class PendingProducerBatch {
       part.assignSequence(producer, RecordBatch.incrementSequence(baseSequence, firstIndex));
     }
     part.attempts = attempts;
+    part.rejections = rejections;
     part.state = State.RETRY;
     return part;
   }

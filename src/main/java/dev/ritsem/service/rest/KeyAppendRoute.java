@@ -69,10 +69,9 @@ record KeyAppendRoute(ProduceRoutes produce, NodeConnector leaders, ActorSystem<
                   records.stream().mapToLong(record -> key.bytes().length + record.bytes()).sum();
               int bytes = ProduceRoutes.chargedBytes(call.body().length, stored);
               int heapBytes =
-                  bytes
+                  ProduceRoutes.heapBytes(records, bytes, 1)
                       + CLIENT_BYTES
-                      + MetadataSize.ofTopic(topic.partitions())
-                      + ProduceRoutes.objectBytes(records.stream());
+                      + MetadataSize.ofTopic(topic.partitions());
               return produce.withinLimits(
                   call, bytes, heapBytes, () -> append(call.owner(), key, expected, records));
             });

@@ -207,7 +207,6 @@ record ProduceRoutes(
   CompletionStage<List<WrittenRecord>> write(
       HttpCall call, List<RecordToWrite> records, int sentBytes) {
     int bytes = chargedBytes(sentBytes, records.stream().mapToLong(RecordToWrite::bytes).sum());
-    int heapBytes = bytes + objectBytes(records.stream());
     return topics
         .toWrite(call.access(), call.part("topic"))
         .thenCompose(
@@ -215,12 +214,23 @@ record ProduceRoutes(
                 withinLimits(
                     call,
                     bytes,
-                    heapBytes + BATCH_BYTES * Math.min(records.size(), topic.partitions()),
+                    heapBytes(records, bytes, topic.partitions()),
                     () -> writer.write(call.owner(), topic, records)));
   }
 
+  /**
+   * What a write holds until it is answered. The bytes of the records are copied into batches, and
+   * those into requests. Only the larger one of copies and objects counts, so that an ordinary
+   * request fits into the memory that is kept for it.
+   */
+  static int heapBytes(List<RecordToWrite> records, int bytes, int partitions) {
+    int objects =
+        objectBytes(records.stream()) + BATCH_BYTES * Math.min(records.size(), partitions);
+    return bytes + Math.max(2 * bytes, objects);
+  }
+
   /** Two characters of a body can stand for a record or a header. */
-  static int objectBytes(Stream<RecordToWrite> records) {
+  private static int objectBytes(Stream<RecordToWrite> records) {
     return records.mapToInt(RecordToWrite::objectBytes).sum();
   }
 

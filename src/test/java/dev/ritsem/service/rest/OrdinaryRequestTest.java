@@ -6,7 +6,10 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.service.rest.format.RecordToWrite;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -31,9 +34,9 @@ class OrdinaryRequestTest {
     CONSUMER_CALL(Character.BYTES * MB),
     ENCODING(2 * MB),
     /** The records with their objects and batches, then the metadata of the producer. */
-    WRITE(3 * MB, MB / 4),
+    WRITE(4 * MB, MB / 4),
     /** The same, after the results. */
-    STREAMED_WRITE(MB, 3 * MB, MB / 4),
+    STREAMED_WRITE(MB, 4 * MB, MB / 4),
     /** Stored and inflated, each just large enough to be charged. */
     LARGE_BATCH(2 * (PeakMemory.ORDINARY_BYTES_MAX + 1));
 
@@ -74,6 +77,18 @@ class OrdinaryRequestTest {
 
       assertThat(ofAda).as("seed %s", seed).noneMatch(SharedBudget.Claim::isLost);
     }
+  }
+
+  @Test
+  void aWriteIsChargedForItsCopiesAndAMegabyteIsStillOrdinary() {
+    assertThat(ProduceRoutes.heapBytes(records(1, 4 * MB), 4 * MB, 1)).isEqualTo(12 * MB);
+    assertThat(ProduceRoutes.heapBytes(records(1, MB), MB, 1)).isLessThan(4 * MB);
+    assertThat(ProduceRoutes.heapBytes(records(10_000, 100), MB, 10)).isLessThan(4 * MB);
+  }
+
+  private static List<RecordToWrite> records(int count, int bytes) {
+    return Collections.nCopies(
+        count, new RecordToWrite(null, null, ByteBuffer.allocate(bytes), List.of(), null));
   }
 
   @Test

@@ -17,7 +17,9 @@ public record RecordToWrite(
     @Nullable ByteBuffer value,
     List<RecordHeader> headers,
     @Nullable Long timestampMs) {
-  private static final int RECORD_BYTES = 200;
+  /** A record takes less until its batch is split to find the records that are rejected. */
+  private static final int RECORD_BYTES = 300;
+
   private static final int HEADER_BYTES = 100;
 
   public RecordToWrite withPartition(@Nullable Integer target) {

@@ -35,11 +35,18 @@ final class LocalReplicaChanges {
   /** That of all topics without settings of their own. */
   private @Nullable LogConfig common;
 
-  private record KnownTopic(TopicImage image, LogConfig config) {}
+  /**
+   * @param config null without a replica on this broker: it takes more memory than the topic
+   */
+  private record KnownTopic(TopicImage image, @Nullable LogConfig config) {}
 
   /** Receives each change. */
   interface Listener {
+    /** The partition has a replica on this broker. */
     void changed(TopicIdPartition id, PartitionRegistration registration, LogConfig config);
+
+    /** The partition has no replica on this broker, but may have had one. */
+    void isElsewhere(TopicIdPartition id);
 
     /** The topic was deleted. */
     void deleted(TopicIdPartition id);
@@ -90,7 +97,16 @@ final class LocalReplicaChanges {
     if (topic == null || registration == null) {
       listener.deleted(id);
     } else {
-      listener.changed(id, registration, topic.config());
+      report(id, registration, topic.config());
+    }
+  }
+
+  private void report(
+      TopicIdPartition id, PartitionRegistration registration, @Nullable LogConfig config) {
+    if (registration.hasReplica(self)) {
+      listener.changed(id, registration, Objects.requireNonNull(config));
+    } else {
+      listener.isElsewhere(id);
     }
   }
 
@@ -110,10 +126,12 @@ final class LocalReplicaChanges {
         known != null
             && known.image().configs().equals(topic.configs())
             && known.image().tieredEpoch() == topic.tieredEpoch();
-    LogConfig config = known != null && sameConfig ? known.config() : configOf(topic);
-    if (known != null && !sameConfig && config.equals(known.config())) {
+    LogConfig before = known == null ? null : known.config();
+    LogConfig config = null;
+    if (topic.partitions().stream().anyMatch(partition -> partition.hasReplica(self))) {
+      LogConfig now = before != null && sameConfig ? before : configOf(topic);
       // Replicas keep the instance that they have; new ones share it.
-      config = known.config();
+      config = sameConfig || !now.equals(before) ? now : before;
     }
     topics.put(topic.id(), new KnownTopic(topic, config));
     for (int partition = 0; partition < topic.partitions().size(); partition++) {
@@ -121,8 +139,7 @@ final class LocalReplicaChanges {
       if (known == null
           || !sameConfig
           || concerns(known.image().partition(partition), registration)) {
-        listener.changed(
-            new TopicIdPartition(topic.id(), topic.name(), partition), registration, config);
+        report(new TopicIdPartition(topic.id(), topic.name(), partition), registration, config);
       }
     }
   }

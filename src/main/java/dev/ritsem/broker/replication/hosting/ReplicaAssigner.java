@@ -190,15 +190,18 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   @Override
   public void changed(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
-    if (registration.hasReplica(parts.self())) {
-      assign(id, registration, config);
-      if (registration.recovery().comparing()
-          || registration.recovery().difference() != null
-          || registration.awaitsComparison()
-          || registration.recovery().reportOf(parts.self()) != null) {
-        healing.check(id);
-      }
-    } else if (straysSetAside) {
+    assign(id, registration, config);
+    if (registration.recovery().comparing()
+        || registration.recovery().difference() != null
+        || registration.awaitsComparison()
+        || registration.recovery().reportOf(parts.self()) != null) {
+      healing.check(id);
+    }
+  }
+
+  @Override
+  public void isElsewhere(TopicIdPartition id) {
+    if (straysSetAside) {
       deleted(id);
     } else {
       // It stays until removeStrayReplicasOnce, without a role.

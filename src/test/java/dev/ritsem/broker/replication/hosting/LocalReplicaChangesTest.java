@@ -24,6 +24,7 @@ class LocalReplicaChangesTest {
   private static final String TIERED = "remote.storage.enable";
 
   private final List<LogConfig> configs = new ArrayList<>();
+  private final List<Integer> elsewhere = new ArrayList<>();
   private final LocalReplicaChanges changes =
       new LocalReplicaChanges(
           SELF,
@@ -34,6 +35,11 @@ class LocalReplicaChangesTest {
             public void changed(
                 TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
               configs.add(config);
+            }
+
+            @Override
+            public void isElsewhere(TopicIdPartition id) {
+              elsewhere.add(id.partition());
             }
 
             @Override
@@ -87,6 +93,23 @@ class LocalReplicaChangesTest {
     followChange("ritsem.managed.by", "one", "another");
 
     assertThat(configs).containsOnly(LogConfig.defaults());
+  }
+
+  @Test
+  void settingsAreKeptOnlyWhileATopicHasAReplicaHere() {
+    BrokerId other = new BrokerId(2);
+    List.of(other, SELF, other, SELF).forEach(broker -> changes.follow(withReplicaOn(broker)));
+
+    assertThat(configs).extracting(LogConfig::retentionMs).containsExactly(1L, 1L);
+    assertThat(configs.get(1)).isNotSameAs(configs.get(0));
+    assertThat(elsewhere).containsExactly(0, 0);
+  }
+
+  private static ClusterImage withReplicaOn(BrokerId broker) {
+    PartitionRegistration partition =
+        new PartitionRegistration(List.of(broker), List.of(broker), broker, 0, 0);
+    return ClusterImage.EMPTY.apply(
+        new TopicCreated(new TopicImage("t", ID, List.of(partition), Map.of("retention.ms", "1"))));
   }
 
   private void followChange(String setting, String before, String after) {

@@ -95,7 +95,8 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
   }
 
   /**
-   * Such changes always pass: they are the way to lower a retention. Repeating them adds nothing.
+   * Such changes are the way to lower a retention, and repeating them adds nothing. Only {@link
+   * MetadataRoom} limits their sum over all topics.
    */
   private static boolean addsLittle(
       ConfigOperation change, Map<String, String> present, boolean hasFew) {

@@ -15,6 +15,7 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsCreated;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
@@ -24,8 +25,10 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /**
  * The controller's limit on what users add to the metadata: it must fit into a snapshot and, with
@@ -36,8 +39,14 @@ public final class MetadataRoom implements GrowthLimit {
   /** What users may fill of the quorum's 63 MB for a snapshot. Without one, its log only grows. */
   private static final long SNAPSHOT_BYTES_MAX = 48L << 20;
 
-  /** Short topic configs may add this part, so that a retention can still be lowered. */
+  /**
+   * Short topic configs may add this part of the limit for a snapshot, and of {@link
+   * NodeRoom#replicaBytes}, so that topics can still be managed when no more can be created.
+   */
   private static final int SHORT_CONFIGS_PART = 6;
+
+  /** The way out of a full node: short values of these need no room on the nodes. */
+  private static final Set<String> RETENTIONS = Set.of("retention.ms", "retention.bytes");
 
   /**
    * A node without room for replicas still takes metadata, up to this part of {@link
@@ -82,30 +91,51 @@ public final class MetadataRoom implements GrowthLimit {
     Map<BrokerId, Long> newReplicas = replicasOfUser(events, image);
     boolean needsMemory = !newReplicas.isEmpty() || isOtherGrowthOfUser(request, image);
     long stored = events.stream().mapToLong(EventWrites::sizeOf).sum();
-    // Short topic configs need no memory, because they lower retentions. They add up in a snapshot.
     boolean isLimited = needsMemory || request instanceof AlterTopicConfigs;
     ImageSize added = new ImageSize(stored + (isLimited ? HeapSize.of(events) : 0), stored);
     atMost = atMost.plus(added);
     if (!isLimited) {
       return;
     }
-    Function<ImageSize, Optional<String>> refusal =
-        size ->
-            refusalOfSnapshot(size, needsMemory)
-                .or(() -> needsMemory ? refusalOfNode(size, newReplicas, image) : Optional.empty());
-    if (measuredEpoch != image.controllerEpoch() || refusal.apply(atMost).isPresent()) {
+    boolean asksNodes = needsMemory || events.stream().anyMatch(one -> addsConfig(one, image));
+    Function<ImageSize, Optional<String>> ofNodes =
+        size -> asksNodes ? refusalOfNode(size, needsMemory, newReplicas, image) : Optional.empty();
+    if (measuredEpoch != image.controllerEpoch()
+        || refusalOfSnapshot(atMost, needsMemory).isPresent()
+        || ofNodes.apply(atMost).isPresent()) {
       ImageSize after = ImageSize.of(image.applyAll(events));
-      Optional<String> why = refusal.apply(after);
-      if (why.isPresent() && after.encoded() > ImageSize.of(image).encoded()) {
-        throw new WireException(ErrorCode.POLICY_VIOLATION, why.get());
-      }
+      refuseGrowth(refusalOfSnapshot(after, needsMemory), ImageSize::encoded, image, after);
+      refuseGrowth(ofNodes.apply(after), ImageSize::withCopies, image, after);
       atMost = after;
       measuredEpoch = image.controllerEpoch();
     }
-    if (needsMemory && lacksReport(image)) {
+    if (asksNodes && lacksReport(image)) {
       long mostReplicas = newReplicas.values().stream().reduce(0L, Math::max);
       admitUnreported(added.withCopies() + mostReplicas * MetadataMemory.ACTIVE_REPLICA_BYTES);
     }
+  }
+
+  /** A change that adds nothing by the measure of a limit passes it. */
+  private static void refuseGrowth(
+      Optional<String> why, ToLongFunction<ImageSize> bytes, ClusterImage before, ImageSize after) {
+    if (why.isPresent() && bytes.applyAsLong(after) > bytes.applyAsLong(ImageSize.of(before))) {
+      throw new WireException(ErrorCode.POLICY_VIOLATION, why.get());
+    }
+  }
+
+  /** Whether a user's topic gets a new or longer config, other than one of {@link #RETENTIONS}. */
+  private static boolean addsConfig(MetadataEvent event, ClusterImage image) {
+    if (!(event instanceof TopicConfigsChanged changed)) {
+      return false;
+    }
+    TopicImage topic = TopicsImage.of(image).find(changed.topicId());
+    return topic != null
+        && !isInternal(topic)
+        && changed.set().entrySet().stream()
+            .filter(set -> !RETENTIONS.contains(set.getKey()))
+            .anyMatch(
+                set ->
+                    HeapSize.of(set.getValue()) > HeapSize.of(topic.configs().get(set.getKey())));
   }
 
   private Optional<String> refusalOfSnapshot(ImageSize size, boolean needsMemory) {
@@ -118,10 +148,11 @@ public final class MetadataRoom implements GrowthLimit {
   }
 
   private Optional<String> refusalOfNode(
-      ImageSize size, Map<BrokerId, Long> newReplicas, ClusterImage image) {
+      ImageSize size, boolean needsMemory, Map<BrokerId, Long> newReplicas, ClusterImage image) {
     long partitions = TopicsImage.of(image).partitionCount();
     for (BrokerId node : BrokersImage.of(image).byId().keySet()) {
-      NodeRoom room = reports.apply(node).orElse(NodeRoom.UNLIMITED);
+      NodeRoom reported = reports.apply(node).orElse(NodeRoom.UNLIMITED);
+      NodeRoom room = needsMemory ? reported : forShortConfigs(reported);
       long more = newReplicas.getOrDefault(node, 0L);
       // Counting replicas takes longer, and a node has at most one of each partition.
       if (!fits(room, size, partitions, more) && !fits(room, size, replicasOn(node, image), more)) {
@@ -131,6 +162,11 @@ public final class MetadataRoom implements GrowthLimit {
       }
     }
     return Optional.empty();
+  }
+
+  private static NodeRoom forShortConfigs(NodeRoom room) {
+    return new NodeRoom(
+        room.bytes() + room.replicaBytes() / SHORT_CONFIGS_PART, room.replicaBytes());
   }
 
   private static boolean fits(NodeRoom room, ImageSize size, long replicas, long newReplicas) {

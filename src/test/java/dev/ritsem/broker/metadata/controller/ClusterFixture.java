@@ -327,6 +327,7 @@ public final class ClusterFixture {
         Set.of(
             "cleanup.policy",
             "retention.ms",
+            "retention.bytes",
             "min.insync.replicas",
             "many.members",
             "unclean.leader.election.enable");

@@ -27,11 +27,13 @@ import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.testing.ReplicasInMemory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MetadataRoomTest {
@@ -121,6 +123,52 @@ class MetadataRoomTest {
   }
 
   @Test
+  void shortConfigsHaveASixthMoreRoom() {
+    IntStream.range(0, 600).forEach(i -> commit(creationOn(OTHER, "t" + i, 1)));
+    fillUp();
+    long before = ImageSize.of(cluster.image).withCopies();
+    assertRefused(creationOn(OTHER, "another", 1));
+
+    assertThatThrownBy(() -> IntStream.range(0, 600).forEach(i -> commit(shortConfigsOf("t" + i))))
+        .hasMessageContaining("Node 1 has no memory");
+
+    long sixth = budget.accountLimit() / 6;
+    assertThat(ImageSize.of(cluster.image).withCopies() - before).isBetween(sixth - 5_000, sixth);
+  }
+
+  @Test
+  void withoutAnyRoomOnlyRetentionsAndConfigsOfInternalTopicsAreAdded() {
+    commit(creationOn(OTHER, "a", 1));
+    commit(creationOn(OTHER, SystemTopics.CONSUMER_OFFSETS, 1));
+    commit(change(ConfigOperation.set("min.insync.replicas", "2")));
+    budget.charge("mallory", MemoryUse.PRODUCERS).resize(2 * budget.limit());
+
+    assertRefused(shortConfigsOf("a"));
+    assertRefused(
+        change(
+            ConfigOperation.set("retention.ms", "1"),
+            ConfigOperation.set("cleanup.policy", "delete")));
+    commit(change(ConfigOperation.set("retention.ms", "1000")));
+    commit(
+        change(
+            ConfigOperation.set("retention.bytes", "1000"),
+            ConfigOperation.set("min.insync.replicas", "1")));
+    commit(shortConfigsOf(SystemTopics.CONSUMER_OFFSETS));
+  }
+
+  /** They take less of a snapshot, but more of the heap. */
+  @Test
+  void withoutAnyRoomALongConfigIsNotExchangedForManyShortOnes() {
+    commit(creationOn(OTHER, "a", 1));
+    commit(change(ConfigOperation.set(LIST, listOf(22))));
+    budget.charge("mallory", MemoryUse.PRODUCERS).resize(2 * budget.limit());
+
+    List<ConfigOperation> exchange = new ArrayList<>(shortConfigs());
+    exchange.add(ConfigOperation.delete(LIST));
+    assertRefused(changeOf("a", exchange));
+  }
+
+  @Test
   void littleIsAdmittedUntilEachUnfencedNodeHasReported() {
     hasReported = false;
     commit(creationOn(CROWDED, "a", 60));
@@ -154,9 +202,34 @@ class MetadataRoomTest {
     return IntStream.range(0, entries).mapToObj(i -> i + ":1").collect(Collectors.joining(","));
   }
 
-  private static AlterTopicConfigs change(ConfigOperation operation) {
-    return new AlterTopicConfigs(
-        List.of(ConfigAlteration.incremental("a", List.of(operation))), false);
+  /** Takes what is left for metadata on a node without replicas. */
+  private void fillUp() {
+    NodeRoom room = memory.room();
+    long rest = room.bytes() + room.replicaBytes() / 8 - ImageSize.of(cluster.image).withCopies();
+    budget.charge("mallory", MemoryUse.PRODUCERS).resize(rest);
+  }
+
+  /** Each has strings of its own, as after decoding. */
+  private static List<ConfigOperation> shortConfigs() {
+    return Stream.of(
+            "cleanup.policy=delete",
+            "min.insync.replicas=1",
+            "unclean.leader.election.enable=false")
+        .map(config -> config.split("=", -1))
+        .map(config -> ConfigOperation.set(config[0], config[1]))
+        .toList();
+  }
+
+  private static AlterTopicConfigs shortConfigsOf(String topic) {
+    return changeOf(topic, shortConfigs());
+  }
+
+  private static AlterTopicConfigs change(ConfigOperation... operations) {
+    return changeOf("a", List.of(operations));
+  }
+
+  private static AlterTopicConfigs changeOf(String topic, List<ConfigOperation> operations) {
+    return new AlterTopicConfigs(List.of(ConfigAlteration.incremental(topic, operations)), false);
   }
 
   private void assertRefused(ControllerRequest<?> request) {

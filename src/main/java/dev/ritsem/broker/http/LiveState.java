@@ -57,7 +57,8 @@ final class LiveState {
     }
     CompletableFuture<byte[]> computed =
         compute().thenApply(HttpReply::jsonBytes).toCompletableFuture();
-    showWaiting(computed);
+    // Timers outlast the computation, so they must not refer to its result.
+    showWaiting(computed.handle((json, failure) -> true));
     Callbacks.logFailure(
         computed.handle(
             (json, failure) -> {
@@ -72,7 +73,7 @@ final class LiveState {
   }
 
   /** A client can tell a node that waits for others from one that has died. */
-  private void showWaiting(CompletableFuture<?> computed) {
+  private void showWaiting(CompletableFuture<Boolean> computed) {
     if (!computed.isDone()) {
       stream.later(
           INTERVAL,

@@ -3,10 +3,9 @@ package dev.ritsem.broker.registry;
 import dev.ritsem.broker.registry.RegistryEvent.SettingKind;
 import dev.ritsem.broker.registry.RegistryState.Setting;
 import dev.ritsem.wire.registryclient.RegistryException;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -31,14 +30,15 @@ record RegistryMemoryLimit(long sizeMax, JsonFragment owner) {
    * @throws RegistryException if there is no room for them
    */
   void require(RegistryState state, long more) {
-    long all = state.sizeInBytes() + more;
+    long charged = state.sizeInBytes() + state.copiesCharge();
+    long all = charged + more;
     long free = sizeMax - all;
     if (free < 0) {
       throw RegistryException.tooLarge(
           String.format(
               Locale.ROOT,
               "The registry is full, with %,d bytes of schemas: permanently delete some, or increase the nodes' heap size.",
-              state.sizeInBytes()));
+              charged));
     }
     if (all / OWN_PER_FREE > free && (ownBytes(state) + more) / OWN_PER_FREE > free) {
       throw RegistryException.tooLarge(
@@ -49,7 +49,7 @@ record RegistryMemoryLimit(long sizeMax, JsonFragment owner) {
 
   private long ownBytes(RegistryState state) {
     // Versions with the same content share it.
-    Set<SchemaContent> counted = Collections.newSetFromMap(new IdentityHashMap<>());
+    Map<SchemaContent, Long> counted = new IdentityHashMap<>();
     long schemas =
         state.subjects().values().stream()
             .flatMap(subject -> subject.versions().values().stream())
@@ -58,7 +58,7 @@ record RegistryMemoryLimit(long sizeMax, JsonFragment owner) {
                 version ->
                     RegistryState.entrySize(version.subject())
                         + JsonFragment.sizeInBytes(version.more())
-                        + (counted.add(version.content()) ? version.content().sizeInBytes() : 0))
+                        + charge(version.content(), counted))
             .sum();
     long settings =
         Stream.of(SettingKind.values())
@@ -67,5 +67,13 @@ record RegistryMemoryLimit(long sizeMax, JsonFragment owner) {
             .mapToLong(Setting::sizeInBytes)
             .sum();
     return schemas + settings;
+  }
+
+  /** A content counts in full the first time, and then as a copy. */
+  private static long charge(SchemaContent content, Map<SchemaContent, Long> counted) {
+    Long size = counted.get(content);
+    return size == null
+        ? counted.computeIfAbsent(content, SchemaContent::sizeInBytes)
+        : size / RegistryState.COPIES_PER_CONTENT;
   }
 }

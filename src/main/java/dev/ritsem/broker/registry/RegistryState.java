@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param modes the same
  * @param respelled records under keys that are not written as here, by these keys
  * @param sizeInBytes an estimate of the memory that all takes
+ * @param copiesCharge in bytes, for contents that are shared in memory but repeated in the log
  */
 public record RegistryState(
     PersistentMap<String, Subject> subjects,
@@ -37,7 +38,8 @@ public record RegistryState(
     PersistentMap<String, Setting> configs,
     PersistentMap<String, Setting> modes,
     PersistentMap<String, Respelled> respelled,
-    long sizeInBytes) {
+    long sizeInBytes,
+    long copiesCharge) {
   /** A registry without schemas. */
   public static final RegistryState EMPTY =
       new RegistryState(
@@ -46,10 +48,14 @@ public record RegistryState(
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
+          0,
           0);
 
   /** What a version or setting takes in the maps. */
   private static final long ENTRY_BYTES = 500;
+
+  /** So many copies in the log cost as much as the content. This bounds the time of a load. */
+  static final int COPIES_PER_CONTENT = 16;
 
   /** A config or mode, with the fields of its record. */
   record Setting(String subject, Map<String, JsonFragment> fields) {
@@ -162,13 +168,14 @@ public record RegistryState(
           isStored ? respelled.put(other.key(), other) : respelled.remove(other.key()),
           state.sizeInBytes
               + (isStored ? sizeOf(other) : 0)
-              - (before == null ? 0 : sizeOf(before)));
+              - (before == null ? 0 : sizeOf(before)),
+          state.copiesCharge);
     }
     PersistentMap<String, SchemaIds> used = contexts;
     for (Map.Entry<String, Integer> last : ((IdsUsed) event).lastIds().entrySet()) {
       used = used.put(last.getKey(), ids(last.getKey()).used(last.getValue()));
     }
-    return new RegistryState(subjects, used, configs, modes, respelled, sizeInBytes);
+    return new RegistryState(subjects, used, configs, modes, respelled, sizeInBytes, copiesCharge);
   }
 
   /** A record stays as it was read until it is written anew. */
@@ -199,7 +206,8 @@ public record RegistryState(
         respelled,
         sizeInBytes
             + (setting == null ? 0 : setting.sizeInBytes())
-            - (before == null ? 0 : before.sizeInBytes()));
+            - (before == null ? 0 : before.sizeInBytes()),
+        copiesCharge);
   }
 
   private RegistryState put(SchemaVersion added) {
@@ -223,7 +231,8 @@ public record RegistryState(
         configs,
         modes,
         respelled,
-        base.sizeInBytes + sizeOf(added, known));
+        base.sizeInBytes + sizeOf(added, known),
+        base.copiesCharge + copyCharge(added, known));
   }
 
   private RegistryState without(SchemaVersion removed) {
@@ -234,6 +243,7 @@ public record RegistryState(
     PersistentMap<Integer, SchemaVersion> versions = subject.versions().remove(removed.version());
     String context = SubjectName.of(removed.subject()).context();
     SchemaIds ids = ids(context).remove(removed);
+    SchemaIds.Registered others = ids.byId().get(removed.id());
     return new RegistryState(
         versions.size() == 0
             ? subjects.remove(removed.subject())
@@ -242,7 +252,8 @@ public record RegistryState(
         configs,
         modes,
         respelled,
-        sizeInBytes - sizeOf(removed, ids.byId().get(removed.id())));
+        sizeInBytes - sizeOf(removed, others),
+        copiesCharge - copyCharge(removed, others));
   }
 
   /** What a version or setting takes without its content. */
@@ -261,5 +272,12 @@ public record RegistryState(
         + (others != null && others.content().equals(version.content())
             ? 0
             : version.content().sizeInBytes());
+  }
+
+  /** What a version's content costs if another version has it too. */
+  private static long copyCharge(SchemaVersion version, SchemaIds.@Nullable Registered others) {
+    return others != null && others.content().equals(version.content())
+        ? others.contentBytes() / COPIES_PER_CONTENT
+        : 0;
   }
 }

@@ -33,13 +33,19 @@ record SchemaIds(
   /**
    * A content with its id.
    *
+   * @param contentBytes the size of the content, which takes time to compute
    * @param places at least one
    */
   record Registered(
       int id,
       UUID guid,
       SchemaContent content,
-      PersistentMap<SubjectAndVersion, SubjectAndVersion> places) {}
+      long contentBytes,
+      PersistentMap<SubjectAndVersion, SubjectAndVersion> places) {
+    Registered with(PersistentMap<SubjectAndVersion, SubjectAndVersion> now) {
+      return new Registered(id, guid, content, contentBytes, now);
+    }
+  }
 
   static SchemaIds of(String context) {
     return new SchemaIds(context, 0, PersistentMap.empty(), PersistentMap.empty());
@@ -73,9 +79,9 @@ record SchemaIds(
                 version.id(),
                 version.guid(),
                 version.content(),
+                version.content().sizeInBytes(),
                 PersistentMap.<SubjectAndVersion, SubjectAndVersion>empty().put(place, place))
-            : new Registered(
-                known.id(), known.guid(), known.content(), known.places().put(place, place));
+            : known.with(known.places().put(place, place));
     return new SchemaIds(
         context,
         Math.max(last, now.id()),
@@ -97,10 +103,6 @@ record SchemaIds(
             last,
             byId.remove(known.id()),
             byGuid.remove(new GuidAndId(known.guid(), known.id())))
-        : new SchemaIds(
-            context,
-            last,
-            byId.put(known.id(), new Registered(known.id(), known.guid(), known.content(), left)),
-            byGuid);
+        : new SchemaIds(context, last, byId.put(known.id(), known.with(left)), byGuid);
   }
 }

@@ -544,6 +544,38 @@ class RegistryOperationsTest {
         .startsWith("200 ");
   }
 
+  /** The log has a copy for each subject, and a new leader reads them all. */
+  @Test
+  void oneSchemaUnderManySubjectsCannotMakeALongLog() {
+    registry.limit(200_000);
+    String schema = record("Ride", "k".repeat(20_000));
+    int subjects = 0;
+    while (registry.register("a" + subjects, schema).startsWith("200 ")) {
+      subjects++;
+    }
+
+    assertThat(subjects).isBetween(20, 30);
+    assertThat(registry.state().sizeInBytes()).as("the memory is shared").isLessThan(60_000);
+    registry.restart();
+    assertThat(registry.register("more", schema)).contains("42209", "User:ada");
+    registry.delete("/subjects/a0");
+    registry.delete("/subjects/a0?permanent=true");
+    assertThat(registry.register("a0", schema)).startsWith("200 ");
+    registry.logIn("bob");
+    assertThat(registry.register("trips-value", record("Trip", "k".repeat(12_000))))
+        .startsWith("200 ");
+  }
+
+  @Test
+  void aCommonSchemaFitsUnderAThousandSubjectsOfASmallNode() {
+    registry.limit(4_000_000);
+    String schema = record("Ride", "k".repeat(10_000));
+
+    for (int i = 0; i < 1_000; i++) {
+      assertThat(registry.register("rides-" + i + "-value", schema)).startsWith("200 ");
+    }
+  }
+
   @Test
   void smallThingsThatClientsAskFor() {
     assertThat(registry.get("/")).isEqualTo("200 {}");

@@ -60,6 +60,8 @@ public enum OperationLimit {
   PARSED_SCHEMA(12),
   /** A record's value as a tree. */
   PARSED_VALUE(16),
+  /** The partitions of all endpoints in the response to a heartbeat of a streams group. */
+  STREAMS_ENDPOINTS(32),
   /** The metrics of one kind whose number is up to clients. They stay, and are not charged. */
   METRICS_OF_CLIENTS(64),
   /** The JMX beans of one kind that topics have. They stay, and are not charged. */

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupMetadata;
@@ -10,6 +11,7 @@ import dev.ritsem.broker.coordinator.group.record.TaskId;
 import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeatResult.EndpointPartitions;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,18 +21,27 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The members that answer interactive queries, and their partitions (KIP-535). Each change has a
  * higher epoch, by which members notice that theirs is old. Not logged.
  */
 final class StreamsEndpoints {
+  private static final Logger log = LoggerFactory.getLogger(StreamsEndpoints.class);
+
   private static final int MS_PER_S = 1_000;
 
   /** A {@link Server} with its endpoint and three empty sets. */
   private static final int SERVER_BYTES = 300;
 
   private static final int TASK_BYTES = 64;
+
+  /** A topic of one endpoint in a response, without its name and its partitions. */
+  private static final int TOPIC_BYTES = 64;
+
+  private static final int PARTITION_BYTES = 24;
 
   private Assignment current = Assignment.NONE;
   private int epoch;
@@ -41,12 +52,21 @@ final class StreamsEndpoints {
   private long inputBytes;
   private long topicsVersion;
 
+  /** Whether a response cannot hold the current partitions. */
+  private boolean isTooLarge;
+
   private record InputTopic(String name, int partitions) {}
 
   private record Server(Endpoint endpoint, AssignedTasks tasks) {
     long heapBytes() {
       long count = (long) tasks.active().size() + tasks.standby().size() + tasks.warmup().size();
       return SERVER_BYTES + HeapSize.of(endpoint.host()) + count * TASK_BYTES;
+    }
+
+    SortedSet<TaskId> copies() {
+      SortedSet<TaskId> copies = new TreeSet<>(tasks.standby());
+      copies.addAll(tasks.warmup());
+      return copies;
     }
   }
 
@@ -72,19 +92,55 @@ final class StreamsEndpoints {
   }
 
   /**
-   * Follows the members. Returns an immutable view, which computes each element when it is read.
+   * Follows the members. Returns an immutable view, which computes each element when it is read. It
+   * is empty while it would be too large, so that members do not keep outdated endpoints.
    */
   List<EndpointPartitions> update(StreamsGroupCore core) {
     Assignment now = assignmentOf(core.state());
-    epoch += now.equals(current) ? 0 : 1;
-    if (!now.subtopologies().equals(current.subtopologies())
-        || topicsVersion != core.topicsVersion()) {
+    boolean hasChanged = !now.equals(current);
+    boolean hasOtherInputs =
+        !now.subtopologies().equals(current.subtopologies())
+            || topicsVersion != core.topicsVersion();
+    epoch += hasChanged ? 1 : 0;
+    if (hasOtherInputs) {
       topicsVersion = core.topicsVersion();
       inputs = inputsOf(now.subtopologies(), core);
       inputBytes = HeapSize.of(inputs);
     }
     current = now;
-    return new View(now.servers(), inputs, inputBytes);
+    if (hasChanged || hasOtherInputs) {
+      boolean wasTooLarge = isTooLarge;
+      isTooLarge = !fitsInResponse();
+      if (isTooLarge && !wasTooLarge) {
+        log.warn("The endpoints of streams group {} are too large to be sent", core.groupId());
+      }
+    }
+    return isTooLarge ? List.of() : new View(now.servers(), inputs, inputBytes);
+  }
+
+  /** Any number of members may have a copy of a task, and each lists all its topics. */
+  private boolean fitsInResponse() {
+    long left = OperationLimit.STREAMS_ENDPOINTS.bytes();
+    for (Server server : current.servers()) {
+      left -= responseBytes(server.tasks().active()) + responseBytes(server.copies());
+      if (left < 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private long responseBytes(SortedSet<TaskId> tasks) {
+    long bytes = 0;
+    String previous = null;
+    for (TaskId task : tasks) {
+      boolean isFirst = !task.subtopologyId().equals(previous);
+      previous = task.subtopologyId();
+      for (InputTopic topic : topicsOf(task, inputs)) {
+        bytes += PARTITION_BYTES + (isFirst ? TOPIC_BYTES + topic.name().length() : 0);
+      }
+    }
+    return bytes;
   }
 
   /** The endpoints at one moment. */
@@ -102,12 +158,10 @@ final class StreamsEndpoints {
     @Override
     public EndpointPartitions get(int index) {
       Server server = servers.get(index);
-      SortedSet<TaskId> copies = new TreeSet<>(server.tasks().standby());
-      copies.addAll(server.tasks().warmup());
       return new EndpointPartitions(
           server.endpoint(),
           partitions(inputs, server.tasks().active()),
-          partitions(inputs, copies));
+          partitions(inputs, server.copies()));
     }
 
     @Override
@@ -140,9 +194,9 @@ final class StreamsEndpoints {
   }
 
   /**
-   * The input topics by subtopology. Kafka Streams reads a topic in one subtopology only. If
-   * several name it, it counts for the first, so that a partition is listed once for each copy of
-   * one task.
+   * The input topics by subtopology, the largest first. Kafka Streams reads a topic in one
+   * subtopology only. If several name it, it counts for the first, so that a partition is listed
+   * once for each copy of one task.
    */
   private static Map<String, List<InputTopic>> inputsOf(
       List<Subtopology> subtopologies, StreamsGroupCore core) {
@@ -154,6 +208,7 @@ final class StreamsEndpoints {
           subtopology.inputs().stream()
               .filter(seen::add)
               .map(name -> new InputTopic(name, core.partitions(name)))
+              .sorted(Comparator.comparingInt(InputTopic::partitions).reversed())
               .toList());
     }
     return inputs;
@@ -163,16 +218,21 @@ final class StreamsEndpoints {
   private static SortedMap<String, SortedSet<Integer>> partitions(
       Map<String, List<InputTopic>> inputs, SortedSet<TaskId> tasks) {
     SortedMap<String, SortedSet<Integer>> partitions = new TreeMap<>();
-    for (Map.Entry<String, List<Integer>> subtopology : TaskId.bySubtopology(tasks).entrySet()) {
-      List<Integer> numbers = subtopology.getValue();
-      for (InputTopic topic : inputs.getOrDefault(subtopology.getKey(), List.of())) {
-        numbers.stream()
-            .takeWhile(number -> number < topic.partitions())
-            .forEach(
-                number ->
-                    partitions.computeIfAbsent(topic.name(), first -> new TreeSet<>()).add(number));
+    for (TaskId task : tasks) {
+      for (InputTopic topic : topicsOf(task, inputs)) {
+        partitions.computeIfAbsent(topic.name(), first -> new TreeSet<>()).add(task.partition());
       }
     }
     return partitions;
+  }
+
+  /** The input topics that have the partition of a task. */
+  private static List<InputTopic> topicsOf(TaskId task, Map<String, List<InputTopic>> inputs) {
+    List<InputTopic> topics = inputs.getOrDefault(task.subtopologyId(), List.of());
+    int count = 0;
+    while (count < topics.size() && task.partition() < topics.get(count).partitions()) {
+      count++;
+    }
+    return topics.subList(0, count);
   }
 }

@@ -4,7 +4,6 @@ import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupCurrentMemberAssignment;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -84,15 +83,15 @@ final class TaskReports {
         && !member.current().equals(firstOfEpoch.get(member.id()));
   }
 
-  /** Forgets the assignments that a rollback has dropped. */
+  /** Forgets the assignments that a rollback has dropped, for which nothing is charged. */
   void rolledBack(StreamsGroupState earlier) {
     retain(id -> earlier.find(id) != null);
-    firstOfEpoch
-        .values()
-        .removeIf(
-            first ->
-                first.memberEpoch()
-                    > Objects.requireNonNull(earlier.find(first.memberId())).epoch());
+    for (StreamsMember member : earlier.members()) {
+      confirmed.computeIfPresent(member.id(), (id, tasks) -> member.held().common(tasks));
+      // It only matters while it is the current one.
+      firstOfEpoch.computeIfPresent(
+          member.id(), (id, first) -> first.equals(member.current()) ? member.current() : null);
+    }
   }
 
   void retain(Predicate<String> members) {

@@ -89,6 +89,23 @@ class ExpensiveConsumersTest {
   }
 
   @Test
+  void aRefusedAssignmentLeavesNothingOfThePartitionsThatWereConfirmed() {
+    TopicId wide = group.topic("wide", 10_000);
+    int epoch = group.join("a", "none").memberEpoch();
+    group.log.advanceMs(1_000);
+    long before = HeapSize.of(group.log.machine());
+    group.log.holdAppends();
+    group.tell(Heartbeat.of("a", epoch).subscribing(List.of("wide"), null));
+    var all = Map.of(wide, IntStream.range(0, 10_000).boxed().toList());
+    assertThat(group.tell(Heartbeat.of("a", epoch + 1).owning(all)).isOpen()).isTrue();
+    assertThat(HeapSize.of(group.log.machine())).isGreaterThan(before + 1_000_000);
+
+    group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
+
+    assertThat(HeapSize.of(group.log.machine())).isLessThan(before + 10_000);
+  }
+
+  @Test
   void aLargeGroupPausesBetweenAssignments() {
     group.topic("wide", PARTITIONS);
     group.join("a", "wide");

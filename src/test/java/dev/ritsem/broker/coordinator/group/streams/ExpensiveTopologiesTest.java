@@ -9,7 +9,9 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.offset.DeleteOffsets;
+import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
+import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupCurrentMemberAssignment;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.streams.StreamsGroupDriver.Beat;
@@ -60,6 +62,51 @@ class ExpensiveTopologiesTest {
     group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
 
     assertThat(HeapSize.of(group.log.machine())).isLessThan(before + PARTITIONS);
+  }
+
+  @Test
+  void aRefusedAssignmentLeavesNothingOfTheTasksThatWereConfirmed() {
+    group.topic("in", PARTITIONS);
+    group.tell(Beat.join("m", "p").running(reading("0", 1)));
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    long before = HeapSize.of(group.log.machine());
+    StreamsGroupState state = group.describe().group();
+    group.log.holdAppends();
+    group.tell(Beat.of("m", 1));
+    group.tell(Beat.of("m", state.assignmentEpoch()).owning(state.members().get(0).target()));
+
+    group.log.refuseNext(ErrorCode.RECORD_LIST_TOO_LARGE);
+
+    assertThat(HeapSize.of(group.log.machine())).isLessThan(before + PARTITIONS);
+  }
+
+  /** A static member that returns gets an epoch again that it had before. */
+  @Test
+  void aRefusedAssignmentInTheSameEpochIsForgotten() {
+    group.topic("in", PARTITIONS);
+    group.tell(Beat.join("m", "p").running(reading("0", 1)));
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    StreamsGroupState earlier = group.describe().group();
+    StreamsMember member = earlier.members().get(0);
+    TaskReports reports = new TaskReports();
+
+    reports.changed(holding(member, -2), holding(member, member.epoch()));
+    reports.rolledBack(earlier);
+
+    assertThat(HeapSize.of(reports)).isLessThan(PARTITIONS);
+  }
+
+  private static StreamsMember holding(StreamsMember member, int epoch) {
+    return member.at(
+        new StreamsGroupCurrentMemberAssignment(
+            StreamsGroupDriver.GROUP,
+            member.id(),
+            epoch,
+            epoch,
+            StreamsMember.STABLE,
+            epoch < 0 ? AssignedTasks.NONE : member.target(),
+            AssignedTasks.NONE,
+            Collections.emptySortedMap()));
   }
 
   @Test

@@ -248,15 +248,20 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
                 })
             .next(member.current());
     if (!next.equals(member.current())) {
-      output.append(next.toEvent(groupId(), memberId));
-      output.answer(new AfterMove(memberId), true);
+      move(memberId, next, output);
       intervals().changed(nowMs);
-      timers().reconciled(require(memberId), output);
     } else if (reported != null
         && next.memberEpoch() != state().assignmentEpoch()
         && !member.isClassic()) {
       timers().notReconciled(member, output);
     }
+  }
+
+  /** Replaces a member's current assignment. */
+  void move(String memberId, CurrentAssignment next, StateMachineOutput<GroupEvent> output) {
+    output.append(next.toEvent(groupId(), memberId));
+    output.answer(new AfterMove(memberId), true);
+    timers().reconciled(require(memberId), output);
   }
 
   /** Runs when a member's step is settled: a rollback would need the earlier confirmations. */

@@ -287,8 +287,7 @@ final class MemberHeartbeats {
       ConsumerHeartbeat heartbeat, long nowMs, StateMachineOutput<GroupEvent> output) {
     Member member = core.require(heartbeat.memberId(), heartbeat.instanceId());
     if (heartbeat.memberEpoch() == ConsumerHeartbeat.LEAVE_STATIC_EPOCH) {
-      output.append(member.current().away().toEvent(core.groupId(), member.id()));
-      core.timers().reconciled(core.require(member.id()), output);
+      core.move(member.id(), member.current().away(), output);
     } else {
       change.removeMembers(List.of(member), nowMs, output);
     }

@@ -106,6 +106,21 @@ class ExpensiveConsumersTest {
   }
 
   @Test
+  void aStaticMemberThatIsAwayKeepsNothingOfThePartitionsThatItHadToRevoke() {
+    group.topic("wide", 10_000);
+    int epoch = group.tell(Heartbeat.join("a", "wide").as("i")).response().memberEpoch();
+    group.beat("a", epoch, ConsumerGroupDriver.owned(group.described("a").assigned()));
+    group.log.advanceMs(1_000); // the pause of a large group
+    long owning = HeapSize.of(group.log.machine());
+    group.tell(Heartbeat.of("a", epoch).subscribing(List.of("none"), null)).response();
+
+    group.tell(Heartbeat.of("a", ConsumerHeartbeat.LEAVE_STATIC_EPOCH).as("i")).response();
+
+    assertThat(group.described("a").owned()).isEmpty();
+    assertThat(HeapSize.of(group.log.machine())).isLessThan(owning / 10);
+  }
+
+  @Test
   void aLargeGroupPausesBetweenAssignments() {
     group.topic("wide", PARTITIONS);
     group.join("a", "wide");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class TaskReports {
   private final Map<String, AssignedTasks> confirmed = Shrinking.map();
 
-  /** The last assignment of each member that came with a new epoch. */
+  /** The assignment of each member that came with its epoch, until the next step. */
   private final Map<String, StreamsGroupCurrentMemberAssignment> firstOfEpoch = Shrinking.map();
 
   /**
@@ -69,6 +69,8 @@ final class TaskReports {
     confirmed.put(after.id(), known.common(after.held()).minus(received));
     if (after.epoch() > before.epoch()) {
       firstOfEpoch.put(after.id(), after.current());
+    } else {
+      firstOfEpoch.remove(after.id());
     }
   }
 

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.limit.OperationLimit;
@@ -40,6 +41,9 @@ public final class TopicPatterns implements TopicMatcher {
 
   /** A reference: the names are those of the metadata. */
   private static final long LISTED_TOPIC_BYTES = 8;
+
+  /** A match without its pattern and its topics. */
+  private static final long MATCH_BYTES = 100;
 
   private static final int SHOWN_CHARACTERS_MAX = 200;
 
@@ -158,14 +162,19 @@ public final class TopicPatterns implements TopicMatcher {
   /** An account has half of the room, and a larger result takes all of that. */
   private void passOn(String groupId, String account, List<PatternMatch> matches) {
     long ofAccountMax = resultBytesMax / 2;
-    long topics = matches.stream().mapToLong(match -> match.topics().size()).sum();
-    long bytes = Math.min(ofAccountMax, (matches.size() + topics) * LISTED_TOPIC_BYTES);
+    long size = HeapSize.of(groupId) + matches.stream().mapToLong(TopicPatterns::bytesOf).sum();
+    long bytes = Math.min(ofAccountMax, size);
     CompletableFuture<Void> taken = new CompletableFuture<>();
     boolean fits = results.tryAcquire(account, bytes, resultBytesMax, ofAccountMax);
     if (fits) {
       Callbacks.onSuccess(taken, () -> results.release(account, bytes));
     }
     groups.accept(new PatternsMatched(groupId, fits ? matches : List.of(), taken));
+  }
+
+  /** Includes the pattern, which the group may have dropped by now. */
+  private static long bytesOf(PatternMatch match) {
+    return MATCH_BYTES + HeapSize.of(match.regex()) + match.topics().size() * LISTED_TOPIC_BYTES;
   }
 
   /** In one task, so that no list of topics waits for the thread. */

@@ -171,7 +171,7 @@ class TopicPatternsTest {
   void fewResultsOfAnAccountWaitForASlowCoordinator() {
     TopicPatterns limited =
         new TopicPatterns(
-            new PatternThread(Runnable::run, () -> 0), () -> cluster.image, received::add, 128);
+            new PatternThread(Runnable::run, () -> 0), () -> cluster.image, received::add, 1_100);
     TopicMatcher.Subscriber mallory = new TopicMatcher.Subscriber("mallory", topic -> true);
     for (int i = 0; i < 10; i++) {
       limited.match("group", Set.of(".*"), mallory);
@@ -183,6 +183,21 @@ class TopicPatternsTest {
     received.clear();
     limited.match("group", Set.of(".*"), mallory);
     assertThat(matchedAgain()).containsExactly(".*");
+  }
+
+  /** The members may have replaced their patterns since, or the group may be gone. */
+  @Test
+  void aWaitingResultIsChargedForItsTexts() {
+    TopicPatterns limited =
+        new TopicPatterns(
+            new PatternThread(Runnable::run, () -> 0), () -> cluster.image, received::add, 2_000);
+    String text = "x".repeat(500);
+    for (int i = 0; i < 10; i++) {
+      limited.match("group", Set.of(text), new TopicMatcher.Subscriber("mallory", topic -> true));
+      limited.match(text, Set.of("x"), new TopicMatcher.Subscriber("eve", topic -> true));
+    }
+
+    assertThat(matchedAgain()).containsExactly(text, "x");
   }
 
   @Test

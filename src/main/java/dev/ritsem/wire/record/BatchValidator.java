@@ -110,8 +110,9 @@ public final class BatchValidator {
       boolean logAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
       long maxTimestamp = logAppendTime ? nowMs : check.maxTimestamp();
       Compression target = targetOf(batch, source, rules);
+      boolean isKept = target == source && check.offsetsInOrder();
       RecordBatch storable =
-          target == source && check.offsetsInOrder()
+          isKept
               ? batch
               : new BatchRewriter(batch, source, target, rules)
                   .rewrite(check.offsetsInOrder(), recordBytes, time, memory);
@@ -121,7 +122,8 @@ public final class BatchValidator {
           1,
           storable.recordsCount(),
           maxTimestamp,
-          logAppendTime ? nowMs : RecordBatch.NO_TIMESTAMP);
+          logAppendTime ? nowMs : RecordBatch.NO_TIMESTAMP,
+          !isKept);
     } catch (MalformedRecordsException e) {
       throw new BatchRejected(ErrorCode.INVALID_RECORD, "Invalid records: " + e.getMessage());
     } catch (UncheckedIOException e) {

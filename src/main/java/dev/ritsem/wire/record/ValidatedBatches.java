@@ -15,19 +15,31 @@ public final class ValidatedBatches {
   private final int recordCount;
   private final long maxTimestamp;
   private final long logAppendTimeMs;
+  private final boolean isRewritten;
 
   ValidatedBatches(
-      ByteBuffer buffer, int batchCount, int recordCount, long maxTimestamp, long logAppendTimeMs) {
+      ByteBuffer buffer,
+      int batchCount,
+      int recordCount,
+      long maxTimestamp,
+      long logAppendTimeMs,
+      boolean isRewritten) {
     this.buffer = buffer;
     this.batchCount = batchCount;
     this.recordCount = recordCount;
     this.maxTimestamp = maxTimestamp;
     this.logAppendTimeMs = logAppendTimeMs;
+    this.isRewritten = isRewritten;
   }
 
   /** Whole batches, one after another, from position to limit; big-endian and writable. */
   public ByteBuffer buffer() {
     return buffer;
+  }
+
+  /** Whether the buffer is a new one. Its capacity can be far above the size of the batches. */
+  public boolean isRewritten() {
+    return isRewritten;
   }
 
   public int sizeInBytes() {

@@ -350,9 +350,8 @@ final class ProduceOperation {
       invalidRecords += e.recordErrors().size();
       throw e;
     }
-    int grown = batches.sizeInBytes() - records.remaining();
-    if (grown > 0) {
-      grownBytes += grown;
+    if (batches.isRewritten()) {
+      grownBytes += Math.max(0, batches.sizeInBytes() - records.remaining());
       reply.hold(batches.buffer().capacity());
     }
     return batches;

@@ -31,6 +31,8 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollec
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Batches that need large buffers, while another user holds the memory. */
 class LargeProduceTest {
@@ -90,23 +92,46 @@ class LargeProduceTest {
     }
   }
 
-  private ErrorCode produce(ByteBuffer batch) {
+  private static ProduceRequestData request(ByteBuffer batch) {
     TopicProduceData topic =
         new TopicProduceData()
             .setName("orders")
             .setPartitionData(
                 List.of(
                     new PartitionProduceData().setRecords(MemoryRecords.readableRecords(batch))));
+    return new ProduceRequestData()
+        .setAcks((short) 1)
+        .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator()));
+  }
+
+  private ErrorCode produce(ByteBuffer batch) {
     ProduceResponseData response =
         HandlerCalls.call(
-            handler,
-            9,
-            new ProduceRequestData()
-                .setAcks((short) 1)
-                .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator())),
-            ProduceResponseData.class,
-            new ClosableConnection());
+            handler, 9, request(batch), ProduceResponseData.class, new ClosableConnection());
     return ErrorCode.of(
         response.responses().iterator().next().partitionResponses().get(0).errorCode());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 600_000})
+  void aRewrittenBatchIsChargedEvenIfPaddingHidesItsGrowth(int paddingBytes) {
+    partition.configure(
+        LogConfig.of(Map.of("compression.type", "uncompressed"), Settings.defaults()));
+    ByteBuffer batch = batch(Compression.ZSTD, 0, 530_000);
+    ByteBuffer padded = ByteBuffer.allocate(batch.remaining() + paddingBytes).put(batch);
+    if (paddingBytes > 0) {
+      padded.putLong(0).putInt(Integer.MAX_VALUE);
+    }
+
+    assertThat(heldFor(padded.clear())).isGreaterThan(530_000);
+  }
+
+  @Test
+  void aBatchThatIsNotRewrittenIsNotChargedAgain() {
+    assertThat(heldFor(batch(Compression.NONE, 0, 530_000))).isZero();
+  }
+
+  private long heldFor(ByteBuffer batch) {
+    return HandlerCalls.start(handler, 9, request(batch), new ClosableConnection()).held().get();
   }
 }

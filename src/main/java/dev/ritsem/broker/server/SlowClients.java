@@ -61,7 +61,7 @@ public final class SlowClients {
   }
 
   /** A place for one turn, which can be given up. */
-  FairExecutor.Place place(ScheduledExecutorService loop, String account) {
+  public FairExecutor.Place place(ScheduledExecutorService loop, String account) {
     return turns
         .computeIfAbsent(loop, first -> FairExecutor.inOrder(new Turns(loop), 1))
         .place(account);

@@ -1,10 +1,14 @@
 package dev.ritsem.broker.server.handler;
 
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.SlowClients;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +28,12 @@ public final class ReadingTurns {
   private final Clock clock;
   private final Connection connection;
   private final @Nullable ReadTopic topic;
+
+  /** Of the readings that wait for their turn. */
+  private final List<FairExecutor.Place> places = new ArrayList<>(0);
+
   private long startNanos;
+  private boolean isEnded;
 
   /**
    * The topic that the node reads on behalf of some user. All such reads have one account, so those
@@ -46,11 +55,30 @@ public final class ReadingTurns {
 
   /** Reads at once, or in the client's turn if it is slow. */
   public void take(Runnable reading) {
+    if (isEnded) {
+      return;
+    }
     SlowClients slow = rounds.culprits();
     if (slow.contain(connection.account())) {
-      Callbacks.logFailure(slow.nextTurn(connection, queue()).thenRun(() -> run(reading)));
+      FairExecutor.Place place = slow.place(connection.eventLoop(), queue());
+      places.add(place);
+      Callbacks.logFailure(
+          CompletableFuture.runAsync(
+              () -> {
+                places.remove(place);
+                run(reading);
+              },
+              place));
     } else {
       run(reading);
+    }
+  }
+
+  /** Drops waiting and later readings. They would keep a request that is no longer charged. */
+  public void end() {
+    isEnded = true;
+    for (FairExecutor.Place place : places) {
+      boolean unused = place.leave();
     }
   }
 

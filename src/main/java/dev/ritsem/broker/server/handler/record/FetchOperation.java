@@ -191,9 +191,6 @@ final class FetchOperation implements Runnable {
   }
 
   private void readAgain() {
-    if (ended) {
-      return;
-    }
     cancelWaiters();
     woken.set(false);
     releaseParts();
@@ -206,12 +203,10 @@ final class FetchOperation implements Runnable {
   }
 
   private void onDeadline() {
-    if (!ended) {
-      cancelWaiters();
-      releaseParts();
-      readAll();
-      answer();
-    }
+    cancelWaiters();
+    releaseParts();
+    readAll();
+    answer();
   }
 
   /**
@@ -260,6 +255,7 @@ final class FetchOperation implements Runnable {
 
   private void end() {
     ended = true;
+    turns.end();
     cancelWaiters();
     if (deadline != null) {
       deadline.cancel(false);

@@ -316,6 +316,11 @@ class FetchOperationTest {
 
   /** From partitions that all have the same log. */
   private CompletableFuture<ApiMessage> fetchSlowly(int partitions, long offset) {
+    return fetchSlowly(partitions, offset, new ClosableConnection());
+  }
+
+  private CompletableFuture<ApiMessage> fetchSlowly(
+      int partitions, long offset, Connection connection) {
     FetchTopic topic = new FetchTopic().setTopic("t");
     for (int i = 0; i < partitions; i++) {
       topic
@@ -328,6 +333,23 @@ class FetchOperationTest {
     }
     FetchRequestData request =
         new FetchRequestData().setMinBytes(1).setMaxWaitMs(60_000).setTopics(List.of(topic));
-    return HandlerCalls.start(slowHandler, 12, request, loop.connection()).sent();
+    return HandlerCalls.start(slowHandler, 12, request, loop.connection(connection)).sent();
+  }
+
+  @Test
+  void aRequestThatHasEndedIsNotKeptForItsTurn() {
+    // Makes the client slow.
+    var unused = fetchSlowly(1, 0);
+    ClosableConnection connection = new ClosableConnection();
+    WeakReference<?> response = new WeakReference<>(fetchSlowly(1, 1, connection));
+    loop.runScheduled();
+    slowLog.append(Compression.NONE, 1);
+    loop.runTasks();
+    assertThat(connection.listeners()).as("it still waits").isOne();
+
+    connection.close();
+    System.gc();
+
+    assertThat(response.get()).isNull();
   }
 }

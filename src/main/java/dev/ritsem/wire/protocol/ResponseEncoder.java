@@ -23,6 +23,8 @@ public final class ResponseEncoder {
   /** The objects of one partition in a fetch response; a session lets a small request have many. */
   private static final int FETCHED_PARTITION_BYTES = 130;
 
+  private static final long ABORTED_TRANSACTION_BYTES = 37;
+
   /** Short fields take up to six times their encoded size as objects, and long ones no more. */
   private static final long OBJECT_BYTES_PER_BYTE = 2;
 
@@ -105,10 +107,20 @@ public final class ResponseEncoder {
         });
     long objectBytes =
         body instanceof FetchResponseData fetch
-            ? FETCHED_PARTITION_BYTES
-                * fetch.responses().stream().mapToLong(topic -> topic.partitions().size()).sum()
+            ? objectBytesOf(fetch)
             : OBJECT_BYTES_PER_BYTE * (size.totalSize() - inRecords.get());
     return (long) size.totalSize() - inFiles.get() + objectBytes;
+  }
+
+  private static long objectBytesOf(FetchResponseData fetch) {
+    long bytes = 0;
+    for (FetchResponseData.FetchableTopicResponse topic : fetch.responses()) {
+      for (FetchResponseData.PartitionData part : topic.partitions()) {
+        int aborted = part.abortedTransactions() == null ? 0 : part.abortedTransactions().size();
+        bytes += FETCHED_PARTITION_BYTES + ABORTED_TRANSACTION_BYTES * aborted;
+      }
+    }
+    return bytes;
   }
 
   /** The number of bytes in record slices that are passed on. */

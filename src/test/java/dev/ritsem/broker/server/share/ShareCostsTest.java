@@ -39,6 +39,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.record.RecordsSlice;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
 import java.io.IOException;
@@ -387,6 +388,27 @@ class ShareCostsTest {
     loop.runScheduled();
     assertThat(waiting.sent()).isCompleted();
     assertThat(waiting.held()).as("the response is charged instead").hasValueBetween(0, 1_000);
+  }
+
+  @Test
+  void acquiredRangesAreChargedWhileTheyWaitForAcknowledgements() {
+    log.append(Compression.NONE, 1);
+    share("g", 0, "mallory");
+    finishWork();
+    fetch(request(0, 0));
+    log.append(Compression.NONE, 1);
+    var request = acknowledging(request(1, 0), 0, ACCEPT).setMaxBytes(1 << 20).setMaxRecords(10);
+
+    var waiting = HandlerCalls.start(handler, 2, request, connection);
+    long whileWaiting = waiting.held().get();
+    loop.runScheduled();
+
+    var response = (ShareFetchResponseData) waiting.sent().join();
+    var part = response.responses().iterator().next().partitions().get(0);
+    RecordsSlice records = ((WireRecords) part.records()).slice();
+    assertThat(part.acquiredRecords()).hasSize(1);
+    assertThat(whileWaiting - waiting.held().get())
+        .isGreaterThan(records.isInMemory() ? records.sizeInBytes() : 0);
   }
 
   private void appendExpired(int batches) {

@@ -65,6 +65,9 @@ final class ShareFetchOperation {
   /** What a request holds for each partition of its session, although it may name none. */
   private static final int WAITING_PARTITION_BYTES = 500;
 
+  /** What an acquired range takes in a response. */
+  private static final long RANGE_BYTES = 44;
+
   private final ShareFetchRequestData request;
   private final ShareSession session;
   private final RequestContext context;
@@ -90,7 +93,7 @@ final class ShareFetchOperation {
   private int chargedPartitions;
   private int openAcknowledgements;
 
-  /** The records in memory that are charged until the response takes them over. */
+  /** The ranges and the records in memory that are charged until the response takes them over. */
   private long heldBytes;
 
   private boolean isFetched;
@@ -368,9 +371,11 @@ final class ShareFetchOperation {
               .setDeliveryCount(range.deliveryCount()));
     }
     answer(key).setRecords(new WireRecords(acquired.records())).setAcquiredRecords(ranges);
-    if (openAcknowledgements > 0 && acquired.records().isInMemory()) {
-      heldBytes += acquired.records().sizeInBytes();
-      reply.hold(acquired.records().sizeInBytes());
+    if (openAcknowledgements > 0) {
+      RecordsSlice records = acquired.records();
+      long bytes = RANGE_BYTES * ranges.size() + (records.isInMemory() ? records.sizeInBytes() : 0);
+      heldBytes += bytes;
+      reply.hold(bytes);
     }
     session.delivered(key);
     count(key, Event.BYTES_OUT, acquired.records().sizeInBytes());
@@ -415,6 +420,7 @@ final class ShareFetchOperation {
 
   private void fetched() {
     isFetched = true;
+    turns.end();
     for (SharePartitionKey key : session.partitions()) {
       count(key, Event.SHARE_FETCH_REQUESTS, 1);
     }

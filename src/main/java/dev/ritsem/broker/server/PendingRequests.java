@@ -29,7 +29,7 @@ final class PendingRequests {
   /** What was reserved for the request that is being decoded. */
   private long decodedBytes;
 
-  /** The objects of the requests after the connection has closed; null before. */
+  /** The connection and the objects of its requests after it has closed; null before. */
   private SharedBudget<String>.@Nullable Claim orphans;
 
   private long frameBytes;
@@ -80,11 +80,13 @@ final class PendingRequests {
   /**
    * The connection is closed. Requests that wait in a queue, such as the controller's, still count
    * against their client, which could otherwise leave any number of them behind.
+   *
+   * @param connectionBytes count until the last of them ends, because each keeps the connection
    */
-  void outliveConnection(String account) {
+  void outliveConnection(String account, long connectionBytes) {
     if (!oldestFirst.isEmpty()) {
-      orphans =
-          budget.pin(account, oldestFirst.stream().mapToLong(PendingRequest::objectBytes).sum());
+      long objectBytes = oldestFirst.stream().mapToLong(PendingRequest::objectBytes).sum();
+      orphans = budget.pin(account, connectionBytes + objectBytes);
     }
   }
 
@@ -161,6 +163,9 @@ final class PendingRequests {
   void discard(PendingRequest request) {
     if (oldestFirst.remove(request)) {
       release(request);
+    }
+    if (orphans != null && oldestFirst.isEmpty()) {
+      orphans.release();
     }
     request.discard();
   }

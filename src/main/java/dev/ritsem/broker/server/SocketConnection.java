@@ -684,7 +684,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       throttle.end();
     }
     runAll(closeListeners);
-    pending.outliveConnection(account);
+    pending.outliveConnection(account, CONNECTION_BYTES);
   }
 
   /** The connection is closed because of what the client sent, or because a handler failed. */

@@ -113,4 +113,28 @@ class RequestChargesTest {
       assertThat(server.server.requestBytes()).isZero();
     }
   }
+
+  @Test
+  void aClosedConnectionIsChargedUntilItsLastRequestEnds()
+      throws IOException, InterruptedException {
+    HeldHandler<DescribeGroupsRequestData> handler = new HeldHandler<>(ApiKeys.DESCRIBE_GROUPS);
+    try (ServerFixture server = ServerFixture.serving(Map.of(), handler);
+        RawClient client = server.connect()) {
+      client.send(ApiKeys.DESCRIBE_GROUPS, 5, new DescribeGroupsRequestData());
+      Held<DescribeGroupsRequestData> first = handler.next();
+      client.send(ApiKeys.DESCRIBE_GROUPS, 5, new DescribeGroupsRequestData());
+      Reply second = handler.next().reply();
+      SocketConnection connection = (SocketConnection) first.context().connection();
+      connection.closeNow();
+      connection.closeFuture().sync();
+
+      CompletableFuture.runAsync(() -> {}, connection.eventLoop()).join();
+      CompletableFuture.runAsync(first.reply()::sendNothing, connection.eventLoop()).join();
+      long withOneRequest = server.memory.transients().used();
+      CompletableFuture.runAsync(second::sendNothing, connection.eventLoop()).join();
+
+      assertThat(withOneRequest).isGreaterThan(4_096);
+      assertThat(server.memory.transients().used()).isZero();
+    }
+  }
 }

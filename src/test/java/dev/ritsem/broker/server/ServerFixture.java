@@ -22,6 +22,7 @@ public final class ServerFixture implements AutoCloseable {
   private static final Duration STOP = Duration.ofSeconds(5);
 
   final EventLoops loops = EventLoops.of(2);
+  final MemoryBudget memory;
   public final SocketServer server;
 
   public ServerFixture(Clock clock, Map<String, String> settings, HeldHandler<?>... handlers)
@@ -41,7 +42,7 @@ public final class ServerFixture implements AutoCloseable {
     declared.add(MemoryArea.BUDGET_BYTES);
     Settings all = Settings.of(declared, given);
     SocketServerSettings sockets = SocketServerSettings.of(all);
-    MemoryBudget memory = new MemoryBudget(MemoryArea.ACCOUNTS.bytes(all));
+    memory = new MemoryBudget(MemoryArea.ACCOUNTS.bytes(all));
     server = new SocketServer(sockets, loops, memory, clock);
     server.bind();
   }

@@ -623,6 +623,14 @@ public final class Log implements Checkpointed {
   }
 
   /**
+   * The offset up to which a flush covers so many closed segments, after which another one is due;
+   * {@link Long#MAX_VALUE} if no more than these wait. Any thread.
+   */
+  public long endOfFlushStep(int closedSegmentsMax) {
+    return flusher.endOfStep(view, closedSegmentsMax);
+  }
+
+  /**
    * Closes the log in order: everything is flushed and the producers' state written down, so the
    * next start has nothing to scan. The name of the partition's directory is left to {@link
    * LogDirectory}. Blocks, unless nothing has changed.

@@ -89,6 +89,14 @@ public final class LogFlusher {
     return now.segments().get(now.segments().size() - 1).baseOffset() > closedUpTo();
   }
 
+  /** See {@link Log#endOfFlushStep}. */
+  public long endOfStep(PublishedView now, int closedSegmentsMax) {
+    int next = now.floor(closedUpTo()) + closedSegmentsMax;
+    return next < now.segments().size() - 1
+        ? now.segments().get(next).baseOffset()
+        : Long.MAX_VALUE;
+  }
+
   /** The log was truncated: lowers the flushed offsets. */
   public synchronized void truncated(long logEndOffset, long firstBase) {
     truncations++;

@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.replica;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last state of a {@link LogOwner}: closes or deletes the log after the current task. Rejects
- * requests.
+ * requests. The log stays charged until then.
  */
 final class ClosingBehavior extends AbstractBehavior<LogOwnerCommand> {
   private final LogOwner.Parts parts;
@@ -27,6 +28,7 @@ final class ClosingBehavior extends AbstractBehavior<LogOwnerCommand> {
   private final @Nullable ActorRef<LogOwner.Closed> replyTo;
 
   private boolean failed;
+  private boolean released;
 
   ClosingBehavior(
       ActorContext<LogOwnerCommand> context,
@@ -57,6 +59,7 @@ final class ClosingBehavior extends AbstractBehavior<LogOwnerCommand> {
     return newReceiveBuilder()
         .onMessage(TaskDone.class, this::onTaskDone)
         .onAnyMessage(this::onOther)
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
@@ -81,11 +84,25 @@ final class ClosingBehavior extends AbstractBehavior<LogOwnerCommand> {
   }
 
   private Behavior<LogOwnerCommand> stop(boolean clean) {
+    releaseMemory();
     parts.partition().goOffline(parts.partition().status().offlineReason());
     if (replyTo != null) {
       replyTo.tell(new LogOwner.Closed(parts.partition(), clean));
     }
     return Behaviors.stopped();
+  }
+
+  private Behavior<LogOwnerCommand> onPostStop() {
+    releaseMemory();
+    return this;
+  }
+
+  /** Only once: after the answer, the charges are the supervisor's. */
+  private void releaseMemory() {
+    if (!released) {
+      released = true;
+      parts.partition().logMemory().release();
+    }
   }
 
   private Behavior<LogOwnerCommand> onOther(LogOwnerCommand message) {

@@ -33,7 +33,7 @@ public interface LogHome {
   /** Runs reads that may wait for the disk, a few at a time. Topic prefixes take turns. */
   Executor reads(String topic);
 
-  /** Runs the flushes for which appends wait. */
+  /** Runs the flushes for which appends wait, and those of closed segments. */
   FlushRounds flushes();
 
   /** The free space of the disk. */

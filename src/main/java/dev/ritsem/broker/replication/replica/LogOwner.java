@@ -504,6 +504,9 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
     if (log != null) {
       manifests.sendIfOutdated(log);
       tasks.doNext(log);
+      if (log.hasUnflushedClosedSegments()) {
+        tasks.flushUnlessBusy(log);
+      }
     }
     return this;
   }
@@ -634,12 +637,13 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   private void goOffline(ErrorCode reason, String message) {
     partition.goOffline(reason);
     stopServing(reason, message);
+    memory.release();
   }
 
   /** Call it after the reason is published, so that refused requests get it. */
   private void stopServing(ErrorCode reason, String message) {
     role.end(reason, message);
-    memory.release();
+    memory.leadsNot();
     log = null;
     tasks.forgetAll();
     starting = false;

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,10 @@ final class LogTasks {
   enum Task {
     /** Removes records from the end, durably. Meanwhile only this task changes the log. */
     TRUNCATION,
-    /** Makes everything durable that was in the log when it began. */
+    /**
+     * Makes everything durable that was in the log when it began, or only the oldest of many closed
+     * segments: then another flush is due.
+     */
     FLUSH,
     /** Rebuilds damaged indexes and producer snapshots, which reads a segment. */
     INDEX_REBUILD,
@@ -32,6 +36,9 @@ final class LogTasks {
     DELETE
   }
 
+  /** How many closed segments a flush covers in one turn. Without a turn, it covers one. */
+  private static final int SEGMENTS_PER_TURN = 16;
+
   private final LogHome home;
   private final BrokerTopicMetrics metrics;
   private final Clock clock;
@@ -39,6 +46,9 @@ final class LogTasks {
   private final ActorContext<LogOwnerCommand> owner;
   private final Set<Task> due = EnumSet.noneOf(Task.class);
   private @Nullable Task running;
+
+  /** The running task, while it is a flush that waits for its turn. */
+  private final AtomicReference<@Nullable Runnable> awaitingTurn = new AtomicReference<>();
 
   /** What the next truncation removes. */
   private Runnable truncation = () -> {};
@@ -94,10 +104,37 @@ final class LogTasks {
     Task next = due.iterator().next();
     due.remove(next);
     running = next;
+    boolean takesTurn = next == Task.FLUSH && flushesInTurn(log);
     owner.pipeToSelf(
-        CompletableFuture.supplyAsync(() -> run(next, log), executorOf(next, log))
+        CompletableFuture.supplyAsync(
+                () -> run(next, log, takesTurn ? SEGMENTS_PER_TURN : 1),
+                takesTurn ? turnOf(log) : executorOf(next, log))
             .thenCompose(end -> end),
         (nothing, fault) -> new LogOwnerCommand.TaskDone(next, fault));
+  }
+
+  /** Closed segments wait for a turn, except for a single one for which appends may wait. */
+  private static boolean flushesInTurn(Log log) {
+    return log.config().flushMessages() < Long.MAX_VALUE
+        ? log.endOfFlushStep(1) < Long.MAX_VALUE
+        : log.hasUnflushedClosedSegments();
+  }
+
+  private Executor turnOf(Log log) {
+    return flush -> {
+      awaitingTurn.set(flush);
+      home.flushes().inTurn(log.id().topic(), blockingIo).execute(unlessDropped(awaitingTurn));
+    };
+  }
+
+  /** Static, so that the queue does not keep a log whose flush was dropped. */
+  private static Runnable unlessDropped(AtomicReference<@Nullable Runnable> waiting) {
+    return () -> {
+      Runnable flush = waiting.getAndSet(null);
+      if (flush != null) {
+        flush.run();
+      }
+    };
   }
 
   private Executor executorOf(Task task, Log log) {
@@ -116,20 +153,23 @@ final class LogTasks {
     running = null;
   }
 
-  /** Drops the tasks that have not begun. */
+  /** Drops the tasks that have not begun, also a flush that waits for its turn. */
   void forgetAll() {
     due.clear();
+    if (awaitingTurn.getAndSet(null) != null) {
+      running = null;
+    }
   }
 
   /** On the blocking-I/O dispatcher. Returns the end of the task, which others may bring about. */
-  private CompletionStage<Void> run(Task task, Log log) {
+  private CompletionStage<Void> run(Task task, Log log, int closedSegmentsMax) {
     switch (task) {
       case TRUNCATION -> {
         return log.changeFiles(() -> truncate(log));
       }
       case FLUSH -> {
         long begunNanos = clock.nanoTime();
-        log.flush();
+        log.flushUpTo(log.endOfFlushStep(closedSegmentsMax));
         metrics.flushed(clock.nanoTime() - begunNanos);
       }
       case INDEX_REBUILD -> log.derivedFiles().rebuild();

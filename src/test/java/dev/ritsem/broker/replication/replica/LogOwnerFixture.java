@@ -62,6 +62,7 @@ abstract class LogOwnerFixture {
   final CompletableFuture<Log> opening = new CompletableFuture<>();
   final Map<ReplicaHandle, ActorRef<LogOwnerCommand>> owners = new HashMap<>();
   final AtomicInteger checkpointsLowered = new AtomicInteger();
+  FlushRounds flushes = new FlushRounds();
   TestProbe<ReplicaEntity.Command> parent;
 
   /** Gets the manifests for which the actor does not wait, in place of the parent. */
@@ -85,7 +86,7 @@ abstract class LogOwnerFixture {
     return new ReplicaHandle(
         ID,
         config,
-        new TestHome(opening, checkpointsLowered::incrementAndGet),
+        new TestHome(opening, checkpointsLowered::incrementAndGet, flushes),
         LeadershipLease.ALWAYS,
         BrokerTopicMetrics.ofAllTopics());
   }

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** A home that has one log, opened by the test. */
-public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpoints)
+public record TestHome(
+    @Nullable CompletionStage<Log> log, Runnable lowerCheckpoints, FlushRounds flushes)
     implements LogHome {
   public TestHome(@Nullable CompletionStage<Log> log) {
-    this(log, () -> {});
+    this(log, () -> {}, new FlushRounds());
   }
 
   @Override
@@ -46,11 +47,6 @@ public record TestHome(@Nullable CompletionStage<Log> log, Runnable lowerCheckpo
   @Override
   public Executor reads(String topic) {
     return Runnable::run;
-  }
-
-  @Override
-  public FlushRounds flushes() {
-    return new FlushRounds();
   }
 
   @Override

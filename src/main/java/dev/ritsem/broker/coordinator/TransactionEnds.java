@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
  */
 public final class TransactionEnds {
   /**
-   * How long a marker may wait for the in-sync replicas; the transaction coordinator retries after
-   * that.
+   * A marker that is not committed by then must not hold up those of other transactions. The
+   * transaction coordinator sends it again, so one that waited longer would only pile up.
    */
-  private static final int APPEND_TIMEOUT_MS = 30_000;
+  public static final int COMMIT_MS_MAX = 3_000;
 
   private final Replicas replicas;
   private final Coordinators<?, ?> groups;
@@ -82,7 +82,7 @@ public final class TransactionEnds {
     }
     CompletableFuture<ErrorCode> done = new CompletableFuture<>();
     partition.append(
-        AppendRequest.ending(end, clock.nowMs(), APPEND_TIMEOUT_MS, AppendRequest.ANY_EPOCH),
+        AppendRequest.ending(end, clock.nowMs(), COMMIT_MS_MAX, AppendRequest.ANY_EPOCH),
         result -> done.complete(result.error()));
     return done;
   }

@@ -74,7 +74,9 @@ public final class BatchBuilder implements AutoCloseable {
           outcome.recordKey(),
           new EndTransactionMarker(outcome, coordinatorEpoch).recordValue(),
           List.of());
-      return builder.build();
+      // Many markers may wait, and the builder's buffer is many times as large.
+      ByteBuffer marker = builder.build();
+      return ByteBuffer.allocate(marker.remaining()).put(marker).flip();
     }
   }
 

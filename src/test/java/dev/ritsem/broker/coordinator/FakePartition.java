@@ -52,6 +52,7 @@ final class FakePartition implements Partition {
   private long logEnd;
   private boolean held;
   private @Nullable String lastAccount;
+  private int lastTimeoutMs;
   private ErrorCode refuseWith = ErrorCode.NONE;
 
   /** An append that waits for the replicas. */
@@ -208,6 +209,7 @@ final class FakePartition implements Partition {
   @Override
   public synchronized void append(AppendRequest request, Consumer<AppendResult> listener) {
     lastAccount = request.account();
+    lastTimeoutMs = request.timeoutMs();
     if (role != Role.LEADER) {
       listener.accept(failed(ErrorCode.NOT_LEADER_OR_FOLLOWER));
     } else if (request.expectedLeaderEpoch() != AppendRequest.ANY_EPOCH
@@ -229,6 +231,10 @@ final class FakePartition implements Partition {
         listener.accept(stored(baseOffset));
       }
     }
+  }
+
+  synchronized int lastTimeoutMs() {
+    return lastTimeoutMs;
   }
 
   private AppendResult stored(long baseOffset) {

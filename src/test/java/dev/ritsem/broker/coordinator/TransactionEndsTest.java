@@ -8,8 +8,10 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.ReplicasInMemory;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +46,23 @@ class TransactionEndsTest {
     assertThat(partition.batchCount()).isOne();
     partition.refuseWith(ErrorCode.INVALID_PRODUCER_EPOCH);
     assertThat(end("t", 0)).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
+  }
+
+  /** Otherwise the retries of a marker would pile up in front of a key index. */
+  @Test
+  void aMarkerWaitsNoLongerThanItsRequest() {
+    partition.lead(1);
+
+    assertThat(end("t", 0)).isEqualTo(ErrorCode.NONE);
+
+    assertThat(partition.lastTimeoutMs()).isEqualTo(3_000);
+  }
+
+  @Test
+  void aWaitingMarkerKeepsOnlyItsOwnBytes() {
+    ByteBuffer marker = AppendRequest.ending(END, 0, 0, AppendRequest.ANY_EPOCH).batches().buffer();
+
+    assertThat(marker.array().length).isEqualTo(marker.remaining());
   }
 
   @ParameterizedTest

@@ -36,9 +36,6 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
    */
   private static final int UNDER_WAY_MAX = 1_000;
 
-  /** A marker that is not committed by then must not hold up those of other transactions. */
-  private static final long COMMIT_MS_MAX = 3_000;
-
   private final BiFunction<TopicPartition, TransactionEnd, CompletionStage<ErrorCode>> ends;
 
   public WriteTxnMarkersHandler(TransactionEnds ends) {
@@ -97,7 +94,8 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
                 marker.coordinatorEpoch(),
                 marker.transactionResult(),
                 marker.transactionVersion()));
-    return RequestDeadline.within(COMMIT_MS_MAX, context, end, ErrorCode.REQUEST_TIMED_OUT);
+    return RequestDeadline.within(
+        TransactionEnds.COMMIT_MS_MAX, context, end, ErrorCode.REQUEST_TIMED_OUT);
   }
 
   /** The markers of one request on their way: the next one starts as one ends. */

@@ -36,7 +36,13 @@ final class KeyIndexRole implements RoleExtension {
     this.memory = memory;
     memory.addReplicas(1);
     this.tasks =
-        new KeyIndexTasks(KeyIndex.of(log), log.id().topicId(), memory, threads, context.wake());
+        new KeyIndexTasks(
+            KeyIndex.of(log),
+            log.id().topicId(),
+            memory,
+            threads,
+            context.blockingIo(),
+            context.wake());
     this.leader =
         leading == null ? null : new KeyedLeader(log, leading, tasks, memory, context.clock());
   }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.keyindex;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
@@ -7,7 +8,9 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,20 +32,50 @@ final class KeyIndexTasks {
   /** Used only by the running task. */
   private final KeyIndexMemory.Reservation tailMemory;
 
+  private final Executor inTurn;
   private final Executor blockingIo;
   private final Runnable wake;
   private final AtomicInteger pending = new AtomicInteger();
   private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
   private volatile boolean maintaining;
+  private volatile boolean isClosed;
+
+  /** The task that waits for its turn. */
+  private volatile Offer offered = new Offer(() -> {});
+
+  /** Runs a task once and then does not refer to it, because a turn cannot be withdrawn. */
+  private static final class Offer implements Runnable {
+    private final AtomicReference<@Nullable Runnable> task;
+
+    Offer(Runnable task) {
+      this.task = new AtomicReference<>(task);
+    }
+
+    @Override
+    public void run() {
+      Runnable taken = task.getAndSet(null);
+      if (taken != null) {
+        taken.run();
+      }
+    }
+  }
 
   /**
+   * @param inTurn runs the tasks; a topic may wait there for long
+   * @param blockingIo cleans up after {@link #close}
    * @param wake notifies the log's owner, on any thread, after each task
    */
   KeyIndexTasks(
-      KeyIndex index, TopicId topic, KeyIndexMemory memory, Executor blockingIo, Runnable wake) {
+      KeyIndex index,
+      TopicId topic,
+      KeyIndexMemory memory,
+      Executor inTurn,
+      Executor blockingIo,
+      Runnable wake) {
     this.index = index;
     this.memory = memory;
     this.tailMemory = memory.forTail(topic);
+    this.inTurn = inTurn;
     this.blockingIo = blockingIo;
     this.wake = wake;
   }
@@ -56,7 +89,7 @@ final class KeyIndexTasks {
     pending.incrementAndGet();
     memory.addTasks(1);
     CompletableFuture<T> result =
-        last.handleAsync((value, failure) -> runWithinMemory(task), blockingIo);
+        last.handleAsync((value, failure) -> runWithinMemory(task), this::offer);
     last =
         result.handle(
             (value, failure) -> {
@@ -71,7 +104,16 @@ final class KeyIndexTasks {
     return result;
   }
 
+  private void offer(Runnable task) {
+    Offer next = new Offer(task);
+    offered = next; // first, so that close() sees it or has been seen
+    (isClosed ? blockingIo : inTurn).execute(next);
+  }
+
   private <T> T runWithinMemory(Function<KeyIndex, T> task) {
+    if (isClosed) {
+      throw new WireException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The replica's role has ended");
+    }
     try {
       return task.apply(index);
     } finally {
@@ -82,8 +124,13 @@ final class KeyIndexTasks {
     }
   }
 
-  /** Frees the index's memory after the pending tasks. No task may follow. */
+  /**
+   * Fails the tasks that have not begun and frees the index's memory, without waiting for a turn.
+   * No task may follow.
+   */
   void close() {
+    isClosed = true;
+    offered.run(); // only fails now, so it does not block
     Callbacks.onComplete(
         last.thenRunAsync(index::discardTail, blockingIo),
         (done, rejected) -> tailMemory.shrinkTo(0));

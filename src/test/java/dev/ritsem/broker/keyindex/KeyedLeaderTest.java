@@ -43,6 +43,7 @@ import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.RecordIterator;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -91,7 +92,8 @@ class KeyedLeaderTest {
             CONFIG,
             Leaders.node(SELF, clock),
             new RecordingOwner());
-    tasks = new KeyIndexTasks(index, ID.topicId(), memory, blockingIo::add, () -> {});
+    tasks =
+        new KeyIndexTasks(index, ID.topicId(), memory, blockingIo::add, blockingIo::add, () -> {});
     keyed = new KeyedLeader(log, leader, tasks, memory, clock);
   }
 
@@ -451,6 +453,26 @@ class KeyedLeaderTest {
     blockingIo.remove().run();
 
     assertThat(other.toCompletableFuture()).isDone();
+  }
+
+  /** A waiting task would keep its keys and the log of a deleted topic. */
+  @Test
+  void anEndedRoleLeavesNothingWithItsTurn() {
+    Queue<Runnable> starved = new ArrayDeque<>();
+    KeyIndexRole role = new KeyIndexRole(context(blockingIo::add), memory, starved::add);
+    KeyRead read = new KeyRead("topic", 0, "a".getBytes(UTF_8), 1, 9, 9, false);
+    var kept = new WeakReference<>(read);
+    var answered = List.of(role.find(read), role.find(read));
+    read = null;
+
+    role.end(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "deleted");
+    settle();
+    System.gc();
+
+    assertThat(kept.get()).isNull();
+    assertThat(answered).allMatch(one -> one.toCompletableFuture().isCompletedExceptionally());
+    starved.remove().run();
+    assertThat(starved).isEmpty();
   }
 
   private KeyIndexRole roleOf(String topic, KeyIndexExtension extension, Executor threads) {

@@ -86,7 +86,8 @@ final class DeadLetterSender {
             .run(
                 account,
                 target.copiesRecords() ? COPYING_BATCH_BYTES : BATCH_BYTES,
-                parts.blockingIo().of(account),
+                // It holds memory that others wait for, so it goes before the user's loads.
+                parts.blockingIo().continuing(account),
                 turn -> write(target, turn));
     step = () -> done.cancel(false);
     Callbacks.onComplete(done, (letters, fault) -> ended(letters, fault, retryMs));

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.PeakMemory;
@@ -99,6 +100,9 @@ public final class SharePartition {
   private @Nullable SharePartitionCore core;
 
   private boolean wasLoaded;
+
+  /** Ends the wait of the last step of the loading for its turn. */
+  private Waiter loading = () -> {};
 
   /** Whether the start offset is stored, so that records may be delivered. */
   private boolean isReady;
@@ -209,6 +213,9 @@ public final class SharePartition {
   // Loading.
 
   void load() {
+    if (hasFailedToLoad()) {
+      return;
+    }
     if (!leads() || memory.isLost()) {
       fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return;
@@ -216,14 +223,14 @@ public final class SharePartition {
     LogView log = partition.view().log();
     CompletableFuture<Void> opening = log == null ? null : log.opening(log.logStartOffset());
     if (opening != null) {
-      Callbacks.logFailure(opening.thenRunAsync(this::load, parts.blockingIo().of(account)));
+      Callbacks.logFailure(opening.thenRunAsync(this::load, this::loadInTurn));
       return;
     }
     Callbacks.onComplete(
         parts
             .persister()
             .read(key, leaderEpoch, account)
-            .thenComposeAsync(this::withStart, parts.blockingIo().of(account)),
+            .thenComposeAsync(this::withStart, this::loadInTurn),
         (loaded, fault) -> {
           if (loaded != null) {
             loaded(loaded);
@@ -236,6 +243,28 @@ public final class SharePartition {
             }
           }
         });
+  }
+
+  /** Queues the next step of the loading. It is dropped at the end, when nothing is charged. */
+  private void loadInTurn(Runnable step) {
+    FairExecutor.Place place = parts.blockingIo().place(account);
+    synchronized (this) {
+      if (failure != null) {
+        return;
+      }
+      loading = place::leave;
+    }
+    place.execute(step);
+  }
+
+  /** Another object has replaced this one. */
+  void stopLoading() {
+    synchronized (this) {
+      if (wasLoaded || failure != null) {
+        return;
+      }
+    }
+    fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
   /** Whether this broker still leads in the epoch of this object. */
@@ -254,7 +283,7 @@ public final class SharePartition {
             parts.values().offsetReset(key.groupId()),
             partition.view().leaderLog(PartitionRead.NO_EPOCH),
             parts.clock().nowMs(),
-            parts.blockingIo().of(account))
+            this::loadInTurn)
         .thenApply(start -> new Loaded(state, start));
   }
 
@@ -615,6 +644,7 @@ public final class SharePartition {
     failure = forClients;
     core = null;
     timer.cancel();
+    loading.cancel();
   }
 
   private synchronized boolean isUnused() {

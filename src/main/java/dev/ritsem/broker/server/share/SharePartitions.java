@@ -74,6 +74,9 @@ public final class SharePartitions {
               return fresh[0];
             });
     if (fresh[0] != null) {
+      if (known != null) {
+        known.stopLoading();
+      }
       fresh[0].load();
     }
     return current;

@@ -33,6 +33,7 @@ public final class SlowLog {
   private final List<Runnable> waiting = new ArrayList<>();
   private final Runnable onRead;
   private boolean isDamaged;
+  private int laterEpochs;
 
   public SlowLog(Runnable onRead) {
     this.onRead = onRead;
@@ -84,13 +85,17 @@ public final class SlowLog {
     return () -> waiting.remove(listener);
   }
 
+  public void nextLeaderEpoch() {
+    laterEpochs++;
+  }
+
   private PartitionView view() {
     PartitionView view = led.view();
     LogView log =
         Replaced.methods(
             LogView.class, led.log().view(), Map.of("read", this::read, "mayBlock", all -> false));
     return new PartitionView(
-        view.role(), view.leaderEpoch(), log, view.config(), ErrorCode.NONE, 0);
+        view.role(), view.leaderEpoch() + laterEpochs, log, view.config(), ErrorCode.NONE, 0);
   }
 
   private LogRead read(Object... all) {

@@ -639,6 +639,57 @@ class ShareCostsTest {
     assertThat(timers).isEmpty();
   }
 
+  /** The step holds memory that the steps of others wait for. */
+  @Test
+  void anAdmittedStepDoesNotWaitForTheLoadsOfItsUser() {
+    log.append(Compression.NONE, 1);
+    CompletableFuture<Void> earlier = earlierStep();
+    rejectUpTo(0);
+    IntStream.range(0, 10).forEach(i -> share("h", i, "mallory"));
+    runAll(unanswered);
+
+    earlier.complete(null);
+    blocking.remove().run();
+
+    assertThat(letters).hasSize(1);
+  }
+
+  @Test
+  void aFailedSharePartitionLeavesTheQueueOfLoads() {
+    var share = new WeakReference<>(share("g", 0, "mallory"));
+    runAll(unanswered);
+
+    share("g", 0, "mallory").fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    System.gc();
+
+    assertThat(blocking).hasSize(1);
+    assertThat(share.get()).isNull();
+  }
+
+  @Test
+  void aSharePartitionOfAnEarlierEpochLeavesTheQueueOfLoads() {
+    var share = new WeakReference<>(share("g", 0, "mallory"));
+    runAll(unanswered);
+
+    log.nextLeaderEpoch();
+    share("g", 0, "mallory");
+    System.gc();
+
+    assertThat(share.get()).isNull();
+  }
+
+  @Test
+  void aFailedSharePartitionDoesNotGoOnLoading() {
+    SharePartition share = share("g", 0, "mallory");
+
+    share.fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    runAll(unanswered);
+    share.load(); // as after a pause
+
+    assertThat(blocking).isEmpty();
+    assertThat(unanswered).isEmpty();
+  }
+
   /** Further steps of the user wait until this is completed. */
   private CompletableFuture<Void> earlierStep() {
     CompletableFuture<Void> end = new CompletableFuture<>();

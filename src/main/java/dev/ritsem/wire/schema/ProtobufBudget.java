@@ -38,6 +38,9 @@ final class ProtobufBudget {
   private static final int BYTES_PER_DECLARED_FIELD = 4;
   private static final int SCALAR_BYTES = 24;
 
+  /** The JSON printer keeps a map of all declared fields for each message that it is in. */
+  private static final int BYTES_PER_OPEN_FIELD = 40;
+
   /** protobuf-java makes a text with the whole path of each missing required field. */
   private static final int MISSING_FIELD_BYTES = 64;
 
@@ -57,6 +60,8 @@ final class ProtobufBudget {
   private final JsonFormat.TypeRegistry types;
   private final long bytesMax;
   private long bytes;
+  private long openFields;
+  private long mostOpenFields;
   private boolean countsNames;
   private boolean isInOptions;
 
@@ -186,6 +191,7 @@ final class ProtobufBudget {
     boolean wasInOptions = isInOptions;
     isInOptions |= type.getName().endsWith("Options");
     add(sizeOf(type) + MESSAGE_BYTES * merged.unknownFields);
+    open(type);
     Any.Builder any = type.equals(Any.getDescriptor()) ? merged.any : null;
     Set<FieldDescriptor> missing = required(type);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -241,8 +247,18 @@ final class ProtobufBudget {
     if (any != null) {
       addPacked(any.build(), depth);
     }
+    openFields -= type.getFields().size();
     missing.forEach(
         field -> add(MISSING_FIELD_BYTES + 2 * (pathLength + field.getName().length())));
+  }
+
+  /** Only the path with the most declared fields counts. */
+  private void open(Descriptor type) {
+    openFields += type.getFields().size();
+    if (openFields > mostOpenFields) {
+      add(BYTES_PER_OPEN_FIELD * (openFields - mostOpenFields));
+      mostOpenFields = openFields;
+    }
   }
 
   private void addNames(FieldDescriptor field, long values) {

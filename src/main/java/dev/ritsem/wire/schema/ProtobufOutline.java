@@ -3,16 +3,21 @@ package dev.ritsem.wire.schema;
 import com.squareup.wire.schema.internal.parser.EnumConstantElement;
 import com.squareup.wire.schema.internal.parser.EnumElement;
 import com.squareup.wire.schema.internal.parser.ExtendElement;
+import com.squareup.wire.schema.internal.parser.ExtensionsElement;
 import com.squareup.wire.schema.internal.parser.FieldElement;
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.OneOfElement;
+import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ReservedElement;
+import com.squareup.wire.schema.internal.parser.RpcElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the texts that Wire reads: its parser needs a part of the thread's stack for each level,
@@ -25,11 +30,18 @@ final class ProtobufOutline {
   private static final int OPTIONS_MAX = 5_000;
   private static final int CONSTANTS_MAX = 5_000;
 
+  /** Wire joins the comments in a row, and copies all that it has for each. */
+  private static final int COMMENTS_MAX = 5_000;
+
+  /** The full names of an entry type and its two fields, and the uses of both types. */
+  private static final int NAMES_PER_MAP = 5;
+
   /** Reserved names and ranges of a message, times its fields. */
   private static final long RESERVED_MAX = 10_000_000;
 
   private final String text;
   private int position;
+  private int commentsInARow;
 
   private ProtobufOutline(String text) {
     this.text = text;
@@ -49,9 +61,13 @@ final class ProtobufOutline {
     int blocks = 0;
     int options = 0;
     int dots = -1;
+    SchemaNames parts = new SchemaNames();
     while (position < text.length()) {
       char c = text.charAt(position++);
       dots = partsOfOption(dots, c);
+      if (c != '/' && !Character.isWhitespace(c)) {
+        commentsInARow = 0;
+      }
       if (c == '{' || c == '[') {
         depth++;
         blocks++;
@@ -63,15 +79,17 @@ final class ProtobufOutline {
                 Locale.ROOT,
                 "it has more than %,d custom options and RPC message types",
                 OPTIONS_MAX));
+      } else if (c == '.' && dots >= 0) {
+        parts.countOptions(1, 0);
       } else if (c == '}' || c == ']' || c == '>') {
         depth--;
       } else if (c == '"' || c == '\'') {
         skipString(c);
       } else if (c == '/' && text.startsWith("/", position)) {
-        skipTo("\n");
+        skipComment("\n");
       } else if (c == '/' && text.startsWith("*", position)) {
         position++;
-        skipTo("*/");
+        skipComment("*/");
       }
       if (depth > DEPTH_MAX || dots > DOTS_MAX || blocks > BLOCKS_MAX) {
         throw new InvalidSchemaException(
@@ -99,7 +117,11 @@ final class ProtobufOutline {
     position++;
   }
 
-  private void skipTo(String end) {
+  private void skipComment(String end) throws InvalidSchemaException {
+    if (++commentsInARow > COMMENTS_MAX) {
+      throw new InvalidSchemaException(
+          String.format(Locale.ROOT, "it has more than %,d comments in a row", COMMENTS_MAX));
+    }
     int found = text.indexOf(end, position);
     position = found < 0 ? text.length() : found + end.length();
   }
@@ -120,35 +142,49 @@ final class ProtobufOutline {
     for (ServiceElement service : file.getServices()) {
       String name = names.checked(outer + '.' + service.getName());
       names.count((long) name.length() * service.getRpcs().size());
+      countOptions(service.getOptions(), names);
+      for (RpcElement rpc : service.getRpcs()) {
+        countOptions(rpc.getOptions(), names);
+      }
     }
+    countOptions(file.getOptions(), names);
     names.count(outer.length() * fields(file.getExtendDeclarations()));
-    checkNames(file.getExtendDeclarations(), names);
+    checkNames(outer, file.getExtendDeclarations(), names);
     check(outer, file.getTypes(), names);
   }
 
   /** Values, options and errors repeat these names. */
-  private static void checkNames(TypeElement type, SchemaNames names)
+  private static void checkNames(String name, TypeElement type, SchemaNames names)
       throws InvalidSchemaException {
+    countOptions(type.getOptions(), names);
     if (type instanceof MessageElement message) {
       checkFields(message.getFields(), names);
-      checkNames(message.getExtendDeclarations(), names);
+      checkNames(name, message.getExtendDeclarations(), names);
+      for (ExtensionsElement ranges : message.getExtensions()) {
+        countOptions(ranges.getOptions(), names);
+      }
       for (OneOfElement oneOf : message.getOneOfs()) {
         names.checked(oneOf.getName());
+        countOptions(oneOf.getOptions(), names);
         checkFields(oneOf.getFields(), names);
       }
     } else if (type instanceof EnumElement constants) {
       for (EnumConstantElement constant : constants.getConstants()) {
         names.checked(constant.getName());
+        countOptions(constant.getOptions(), names);
       }
     }
   }
 
-  private static void checkNames(List<ExtendElement> extensions, SchemaNames names)
+  private static void checkNames(String scope, List<ExtendElement> extensions, SchemaNames names)
       throws InvalidSchemaException {
     for (ExtendElement extension : extensions) {
       // Each field repeats the full name of the extended message, which is not known yet.
       names.count((long) SchemaNames.CHARACTERS_MAX * extension.getFields().size());
       checkFields(extension.getFields(), names);
+      for (FieldElement field : extension.getFields()) {
+        names.countExtension(scope, field.getName());
+      }
     }
   }
 
@@ -157,6 +193,27 @@ final class ProtobufOutline {
     for (FieldElement field : fields) {
       names.checked(field.getName());
       names.checked(Objects.requireNonNullElse(field.getJsonName(), ""));
+      countOptions(field.getOptions(), names);
+    }
+  }
+
+  /** Counts options, or a value in one. Wire's linker makes a map for each part and key. */
+  private static void countOptions(@Nullable Object value, SchemaNames names)
+      throws InvalidSchemaException {
+    if (value instanceof OptionElement option) {
+      names.countOptions(
+          1 + names.checked(option.getName()).chars().filter(c -> c == '.').count(), 0);
+      countOptions(option.getValue(), names);
+    } else if (value instanceof Map<?, ?> members) {
+      names.countOptions(members.size(), 0);
+      for (Object member : members.values()) {
+        countOptions(member, names);
+      }
+    } else if (value instanceof List<?> members) {
+      for (Object member : members) {
+        names.countOptions(0, member instanceof OptionElement ? 0 : 1);
+        countOptions(member, names);
+      }
     }
   }
 
@@ -167,6 +224,8 @@ final class ProtobufOutline {
   private static long members(TypeElement type) {
     if (type instanceof MessageElement message) {
       return message.getFields().size()
+          + NAMES_PER_MAP
+              * message.getFields().stream().filter(one -> one.getType().startsWith("map<")).count()
           + message.getOneOfs().stream().mapToLong(one -> 1L + one.getFields().size()).sum()
           + fields(message.getExtendDeclarations());
     }
@@ -190,7 +249,7 @@ final class ProtobufOutline {
     for (TypeElement type : types) {
       String name = names.checked(outer + '.' + type.getName());
       names.count(name.length() * members(type));
-      checkNames(type, names);
+      checkNames(name, type, names);
       names.countRanges(ranges(type));
       if (type instanceof EnumElement constants
           && constants.getConstants().size() > CONSTANTS_MAX) {

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small values and schemas for which a library would take much time or memory. */
 class CostlyValuesTest {
@@ -83,6 +85,140 @@ class CostlyValuesTest {
 
     assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, text))
         .hasMessageContaining("options are too long");
+  }
+
+  /** Fields with the same options, in a long package. */
+  private static String withOptions(int fields, String options) {
+    return """
+        package %s;
+        import 'google/protobuf/descriptor.proto';
+        message M { optional int32 v = 1; repeated int32 r = 2; extensions 3 to max; }
+        extend M { optional M a = 3; }
+        extend google.protobuf.FieldOptions { optional M m = 50000; }
+        message N { %s }
+        """
+        .formatted(
+            "p".repeat(990),
+            each(fields, "", i -> "optional int32 f%s = %s [%s];".formatted(i, i + 1, options)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"(m)%s.v = 1", "(m%s.v) = 1", "m%s.v = 1"})
+  void thePartsOfOptionNamesCount(String option) {
+    String text = withOptions(200, option.formatted(".a".repeat(90)));
+
+    assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, text))
+        .hasMessageContaining("options have too many parts");
+  }
+
+  @Test
+  void theNameOfAnOptionIsLimited() {
+    String text = withOptions(1, "m%s.v = 1".formatted(".a".repeat(500)));
+
+    assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, text))
+        .hasMessageContaining("longer than 1,000 characters");
+  }
+
+  @Test
+  void theKeysInOptionsCount() {
+    String text = withOptions(105, "(m) = " + "{a:".repeat(90) + "{v:1}" + "}".repeat(90));
+
+    assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, text))
+        .hasMessageContaining("options have too many parts");
+  }
+
+  @Test
+  void thePartsOfAllOptionsAreLimitedBeforeParsing() {
+    String text = "option (x)%s = 1;".formatted(".a".repeat(400)).repeat(1_000);
+
+    assertThatThrownBy(() -> ProtobufOutline.check(text))
+        .hasMessageContaining("options have too many parts");
+  }
+
+  @Test
+  void optionsTimesExtensionsAreLimited() {
+    String extensions = each(1_000, "", i -> "optional M e%s = %s;".formatted(i, i + 4));
+    String text = withOptions(600, "(m).a.v = 1") + "extend M { %s }".formatted(extensions);
+
+    assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, text))
+        .hasMessageContaining("too many options for its number of extensions");
+  }
+
+  @Test
+  void theNamesOfMapEntriesCount() {
+    String text =
+        "package %s; message M { %s }"
+            .formatted(
+                "p".repeat(900),
+                each(3_000, "", i -> "map<int32, M> f%s = %s;".formatted(i, i + 1)));
+
+    assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, text))
+        .hasMessageContaining("fully qualified names");
+  }
+
+  @Test
+  void commentsInARowAreLimited() throws Exception {
+    String comments = "// a\n /* b */ ".repeat(2_500);
+    parse(SchemaType.PROTOBUF, comments + "message A {}" + comments + "message B {}");
+
+    assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, comments + "// c\n message A {}"))
+        .hasMessageContaining("5,000 comments in a row");
+  }
+
+  @Test
+  void thousandsOfValidationOptionsAreAccepted() throws Exception {
+    String field =
+        "string f%s = %s [(buf.validate.field).string = { min_len: 1, max_len: 64 },"
+            + " (google.api.field_behavior) = REQUIRED];";
+    String text =
+        """
+        syntax = 'proto3';
+        package com.example.orders.v1;
+        import 'rules.proto';
+        import 'behavior.proto';
+        message M { %s }
+        """
+            .formatted(each(2_400, "", i -> field.formatted(i, i + 1)));
+    String header = "import 'google/protobuf/descriptor.proto'; package ";
+    List<ReferencedSchema> references =
+        List.of(
+            new ReferencedSchema(
+                "rules.proto",
+                header
+                    + """
+                    buf.validate;
+                    message Text { optional int32 min_len = 1; optional int32 max_len = 2; }
+                    message Rules { optional Text string = 1; }
+                    extend google.protobuf.FieldOptions { optional Rules field = 1159; }
+                    """),
+            new ReferencedSchema(
+                "behavior.proto",
+                header
+                    + """
+                    google.api;
+                    enum Behavior { REQUIRED = 2; }
+                    extend google.protobuf.FieldOptions { repeated Behavior field_behavior = 1052; }
+                    """));
+
+    ParsedSchema schema = SchemaType.PROTOBUF.parse(text, references);
+
+    assertThat(
+            SchemaType.PROTOBUF.weight(schema, text, references) * SchemaCache.BYTES_PER_CHARACTER)
+        .as("fits a heap of 256 MB")
+        .isLessThan(256_000_000 / 12);
+  }
+
+  @Test
+  void theDeclaredFieldsOfAllLevelsOfAValueCount() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.PROTOBUF,
+            "syntax = 'proto3'; message M { repeated M m = 1; %s }"
+                .formatted(each(15_000, "", i -> "int32 f%s = %s;".formatted(i, i + 2))));
+    String deep = each(60, "", i -> "0a" + HexFormat.of().toHexDigits((byte) (2 * (59 - i))));
+
+    assertThat(schema.problemOf(hex("00" + deep))).contains("memory");
+    assertThat(schema.problemOf(hex("00" + "0a00".repeat(60)))).as("side by side").isEmpty();
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,10 +93,12 @@ final class StreamsEndpoints {
   }
 
   /**
-   * Follows the members. Returns an immutable view, which computes each element when it is read. It
-   * is empty while it would be too large, so that members do not keep outdated endpoints.
+   * Follows the members. Returns what lists the endpoints of this moment; until then it shares
+   * everything with the group. The list is an immutable view, which computes each element when it
+   * is read. It is empty while it would be too large, so that members do not keep outdated
+   * endpoints.
    */
-  List<EndpointPartitions> update(StreamsGroupCore core) {
+  Supplier<List<EndpointPartitions>> update(StreamsGroupCore core) {
     Assignment now = assignmentOf(core.state());
     boolean hasChanged = !now.equals(current);
     boolean hasOtherInputs =
@@ -104,8 +107,12 @@ final class StreamsEndpoints {
     epoch += hasChanged ? 1 : 0;
     if (hasOtherInputs) {
       topicsVersion = core.topicsVersion();
-      inputs = inputsOf(now.subtopologies(), core);
-      inputBytes = HeapSize.of(inputs);
+      Map<String, List<InputTopic>> found = inputsOf(now.subtopologies(), core);
+      // Waiting responses keep their inputs, and most changes are of other topics.
+      if (!found.equals(inputs)) {
+        inputs = found;
+        inputBytes = HeapSize.of(inputs);
+      }
     }
     current = now;
     if (hasChanged || hasOtherInputs) {
@@ -115,7 +122,16 @@ final class StreamsEndpoints {
         log.warn("The endpoints of streams group {} are too large to be sent", core.groupId());
       }
     }
-    return isTooLarge ? List.of() : new View(now.servers(), inputs, inputBytes);
+    return isTooLarge ? List::of : new Unlisted(core.state(), inputs, inputBytes);
+  }
+
+  private record Unlisted(
+      StreamsGroupState state, Map<String, List<InputTopic>> inputs, long inputBytes)
+      implements Supplier<List<EndpointPartitions>> {
+    @Override
+    public List<EndpointPartitions> get() {
+      return new View(assignmentOf(state).servers(), inputs, inputBytes);
+    }
   }
 
   /** Any number of members may have a copy of a task, and each lists all its topics. */

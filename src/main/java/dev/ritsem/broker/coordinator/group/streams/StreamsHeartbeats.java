@@ -11,6 +11,7 @@ import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroup
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupTargetAssignmentMember;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
+import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
 import dev.ritsem.broker.coordinator.group.streams.StreamsStatus.Code;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,22 +91,31 @@ final class StreamsHeartbeats {
     AssignedTasks has = member.current().assigned();
     boolean sendTasks = heartbeat.joins() || !has.equals(had) || missedResponse;
     StreamsGroupOptions options = core.options();
+    int offsetIntervalMs =
+        member.target().warmup().isEmpty()
+            ? options.taskOffsetIntervalMs()
+            : Math.min(options.taskOffsetIntervalMs(), WARMUP_REPORT_MS);
+    int lagMax = options.recoveryLagMax();
     ResolvedTopology resolved = core.resolved();
+    List<InternalTopic> missing = resolved == null ? List.of() : resolved.missing();
+    int intervalMs = heartbeatIntervalMs(nowMs);
+    List<StreamsStatus> status = status(member, nowMs);
+    int endpointEpoch = endpoints.epoch();
+    // Thousands of responses may wait for one write.
     output.answer(
-        heartbeat.reply(),
-        new StreamsHeartbeatResult(
-            memberId,
-            member.epoch(),
-            heartbeatIntervalMs(nowMs),
-            status(member, nowMs),
-            sendTasks ? has : null,
-            member.target().warmup().isEmpty()
-                ? options.taskOffsetIntervalMs()
-                : Math.min(options.taskOffsetIntervalMs(), WARMUP_REPORT_MS),
-            options.recoveryLagMax(),
-            endpoints.epoch(),
-            endpoints.epoch() == heartbeat.endpointEpoch() ? null : served,
-            resolved == null ? List.of() : resolved.missing()));
+        heartbeat.reply().lazily(),
+        () ->
+            new StreamsHeartbeatResult(
+                memberId,
+                member.epoch(),
+                intervalMs,
+                status,
+                sendTasks ? has : null,
+                offsetIntervalMs,
+                lagMax,
+                endpointEpoch,
+                endpointEpoch == heartbeat.endpointEpoch() ? null : served.get(),
+                missing));
   }
 
   /** The Java client fails when source topics are missing for two of these intervals. */

@@ -8,6 +8,7 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.offset.DeleteOffsets;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
@@ -21,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -218,6 +221,42 @@ class ExpensiveTopologiesTest {
     assertThat(endpoints.get(0).active().get("in")).hasSize(2);
     assertThat(endpoints.getClass().getDeclaredFields())
         .noneMatch(field -> field.getType().equals(TopicsImage.class));
+  }
+
+  @Test
+  void endpointsAreListedAfterTheWriteAsTheyWereAtTheHeartbeat() {
+    group.topic("in", 2);
+    group.log.holdAppends();
+    LazyBeat reply = new LazyBeat();
+    Endpoint first = new Endpoint("host", 1);
+
+    group.log.tell(Beat.join("m", "p").running(reading("0", 1)).querying(first, -1).request(reply));
+    group.tell(Beat.join("n", "q").running(reading("0", 1)).querying(new Endpoint("host", 2), 0));
+    group.log.releaseAppends();
+
+    assertThat(reply.later.response().get().endpoints())
+        .extracting(StreamsHeartbeatResult.EndpointPartitions::endpoint)
+        .containsExactly(first);
+  }
+
+  /** Takes only a response that is not built yet. */
+  private static final class LazyBeat implements ResponseCallback<StreamsHeartbeatResult> {
+    final Answer<Supplier<StreamsHeartbeatResult>> later = new Answer<>();
+
+    @Override
+    public ResponseCallback<Supplier<StreamsHeartbeatResult>> lazily() {
+      return later;
+    }
+
+    @Override
+    public void send(StreamsHeartbeatResult response) {
+      later.refuse(ErrorCode.UNKNOWN_SERVER_ERROR, "built at once");
+    }
+
+    @Override
+    public void refuse(ErrorCode error, @Nullable String message) {
+      later.refuse(error, message);
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator.group.streams;
 import static dev.ritsem.broker.coordinator.group.streams.StreamsGroupDriver.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.group.modern.MemberTimers;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
@@ -25,6 +26,7 @@ class StreamsEndpointsTest {
   private static final int MEMBERS = 3_500;
   private static final int TOPICS = 1_500;
 
+  private final StreamsGroupDriver cluster = new StreamsGroupDriver();
   private final StreamsEndpoints endpoints = new StreamsEndpoints();
   private final StreamsGroupCore core =
       new StreamsGroupCore(
@@ -38,7 +40,6 @@ class StreamsEndpointsTest {
   @BeforeEach
   void createTopics() {
     List<String> names = IntStream.range(0, TOPICS).mapToObj(n -> "t".repeat(240) + n).toList();
-    StreamsGroupDriver cluster = new StreamsGroupDriver();
     names.forEach(name -> cluster.topic(name, name.equals(names.get(TOPICS - 1)) ? 2 : 1));
     core.topicsAre(TopicsImage.of(cluster.image));
     Subtopology all =
@@ -50,15 +51,28 @@ class StreamsEndpointsTest {
   void endpointsAreLeftOutWhileTheirPartitionsAreTooMany() {
     IntStream.range(0, MEMBERS).forEach(member -> copies(member, 0));
 
-    assertThat(endpoints.update(core).size()).isZero();
+    assertThat(endpoints.update(core).get().size()).isZero();
 
     int epoch = endpoints.epoch();
     IntStream.range(1, MEMBERS).forEach(member -> copies(member, 1));
-    List<EndpointPartitions> shown = endpoints.update(core);
+    List<EndpointPartitions> shown = endpoints.update(core).get();
     assertThat(shown.size()).isEqualTo(MEMBERS);
     assertThat(endpoints.epoch()).isGreaterThan(epoch);
     assertThat(shown.stream().mapToInt(one -> one.standby().size()).sum())
         .isEqualTo(TOPICS + MEMBERS - 1);
+  }
+
+  @Test
+  void endpointsThatAreNotListedYetShareEverythingWhileOtherTopicsChange() {
+    IntStream.range(0, MEMBERS).forEach(member -> copies(member, 1));
+    var first = endpoints.update(core);
+
+    cluster.topic("other", 1);
+    core.topicsAre(TopicsImage.of(cluster.image));
+    var second = endpoints.update(core);
+
+    assertThat(HeapSize.of(List.of(first, second)) - HeapSize.of(first)).isLessThan(200);
+    assertThat(second.get().size()).isEqualTo(MEMBERS);
   }
 
   private void copies(int member, int partition) {

@@ -6,6 +6,7 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineDriver;
 import dev.ritsem.broker.coordinator.group.GroupMeters;
 import dev.ritsem.broker.coordinator.group.GroupSettings;
@@ -249,7 +250,7 @@ final class StreamsGroupDriver {
       return this;
     }
 
-    private StreamsHeartbeat request(Answer<StreamsHeartbeatResult> answer) {
+    StreamsHeartbeat request(ResponseCallback<StreamsHeartbeatResult> answer) {
       return new StreamsHeartbeat(
           GROUP,
           memberId,

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -177,14 +178,17 @@ final class ClassicMembers {
       return;
     }
     core.classicTimers().synced(member, output);
-    // Thousands of responses may wait for one write, and outlast the member's assignment.
+    // Thousands of responses may wait for one write, and then for their connections.
+    output.answer(sync.reply().lazily().lazily(), () -> unwrittenResult(sync, member));
+  }
+
+  /** Runs after the commit. The result is charged, because it may outlast the assignment. */
+  private Supplier<SyncGroupResult> unwrittenResult(SyncGroup sync, Member member) {
     UnwrittenAssignment assignment = change.assignmentOf(member);
     sync.reply().hold(assignment.heapBytes());
-    output.answer(
-        sync.reply().lazily(),
-        () ->
-            new SyncGroupResult(
-                ErrorCode.NONE, sync.protocolType(), sync.protocolName(), assignment.write()));
+    return () ->
+        new SyncGroupResult(
+            ErrorCode.NONE, sync.protocolType(), sync.protocolName(), assignment.write());
   }
 
   void heartbeat(Heartbeat heartbeat, StateMachineOutput<GroupEvent> output) {

@@ -119,6 +119,24 @@ class ClassicMembersTest {
   }
 
   @Test
+  void theNamesOfAnAssignmentAreNotCollectedWhileItWaitsForAWrite() {
+    group.topic("one", 4);
+    group.classic.members = twoMembers();
+    group.join("new", "one");
+    group.log.holdAppends();
+    join("a", 1, "one", 0, 1);
+    LazySync reply = new LazySync();
+
+    group.log.tell(
+        new SyncGroup(ConsumerGroupDriver.GROUP, "a", null, 6, null, null, Map.of(), false, reply));
+
+    assertThat(reply.heldBytes).isZero();
+    group.log.releaseAppends();
+    assertThat(reply.heldBytes).isPositive();
+    assertThat(partitionsOf(reply.later.response().get().assignment())).containsExactly(0, 1);
+  }
+
+  @Test
   void aWaitingAssignmentKeepsNoOtherTopic() {
     group.topic("one", 4);
     WeakReference<String> other = nameOfNewTopic("x", 200);

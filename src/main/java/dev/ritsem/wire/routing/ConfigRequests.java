@@ -6,6 +6,7 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -16,7 +17,23 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests that read and change the configs of topics, brokers and groups. */
 public final class ConfigRequests {
+  /** More than a broker has. */
+  private static final int CONFIGS_MAX = 500;
+
   private ConfigRequests() {}
+
+  /**
+   * Checks the number of configs of one resource before they are added to a keyed collection of
+   * Kafka. That takes a time with the third power of the number of names with equal hashes.
+   *
+   * @throws InvalidRequestException if there are too many
+   */
+  public static void requireFew(int configs) {
+    if (configs > CONFIGS_MAX) {
+      throw new InvalidRequestException(
+          "a request can set at most %s configs, not %s".formatted(CONFIGS_MAX, configs));
+    }
+  }
 
   /**
    * Describes resources.
@@ -43,6 +60,7 @@ public final class ConfigRequests {
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     changes.forEach(
         (resource, operations) -> {
+          requireFew(operations.size());
           AlterConfigsResource changed =
               new AlterConfigsResource()
                   .setResourceType(resource.type().id())

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.admin;
 
+import dev.ritsem.wire.routing.ConfigRequests;
 import java.util.List;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
@@ -47,6 +48,7 @@ final class AdminRequests {
                               .setBrokerIds(brokers)));
     }
     if (topic.configs() != null) {
+      ConfigRequests.requireFew(topic.configs().size());
       topic
           .configs()
           .forEach(

@@ -186,17 +186,21 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
   /** The positions that are known now, the partition that has waited longest first. */
   public CompletionStage<Map<TopicPartition, Long>> readable() {
     return when(
-        core -> core.isResolved() || !positions.isEmpty(),
-        READ_WAIT_MAX,
-        core -> {
-          // As in Kafka: without a commit, the next consumer would begin at a later end.
-          resetTo.forEach(
-              (partition, start) ->
-                  delivered.put(
-                      partition, Math.min(start, positions.getOrDefault(partition, start))));
-          resetTo.clear();
-          return new LinkedHashMap<>(positions);
-        });
+        core -> core.isResolved() || !positions.isEmpty(), READ_WAIT_MAX, core -> beginRead());
+  }
+
+  /** Like {@link #readable}, but does not wait for a first position. */
+  public CompletionStage<Map<TopicPartition, Long>> readableNow() {
+    return ask(core -> beginRead());
+  }
+
+  private Map<TopicPartition, Long> beginRead() {
+    // As in Kafka: without a commit, the next consumer would begin at a later end.
+    resetTo.forEach(
+        (partition, start) ->
+            delivered.put(partition, Math.min(start, positions.getOrDefault(partition, start))));
+    resetTo.clear();
+    return new LinkedHashMap<>(positions);
   }
 
   /**

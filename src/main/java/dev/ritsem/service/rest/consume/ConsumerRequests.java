@@ -31,7 +31,6 @@ final class ConsumerRequests {
   /** A client that asks for records learns sooner which partitions it has. */
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final int NOT_FOUND = 404;
   private static final int NOT_ACCEPTABLE = 406;
   private static final int WRONG_FORMAT = 40_601;
   private static final int OK = 200;
@@ -49,12 +48,7 @@ final class ConsumerRequests {
   }
 
   CompletionStage<Reply> run(ConsumerCall call, RequestAccess user) {
-    if (consumer.isAborted()) {
-      throw new HttpException(
-          NOT_FOUND,
-          HttpConsumers.UNKNOWN_CONSUMER,
-          "Consumer instance not found: it was closed because this node is short of memory");
-    }
+    consumer.requireNotAborted();
     ConsumerOperation operation = call.operation();
     ConsumerBody body = ConsumerBody.parse(call.body());
     return switch (operation) {
@@ -173,7 +167,11 @@ final class ConsumerRequests {
             positions -> {
               requireRead(positions.keySet(), user);
               return consumer.read(
-                  positions, (int) Math.max(1, Math.min(BYTES_MAX, call.bytesMax())));
+                  // The assignment can change until the read has its turn.
+                  assigned ->
+                      CompletableFuture.runAsync(
+                          () -> requireRead(assigned, user), parts.threads()),
+                  (int) Math.max(1, Math.min(BYTES_MAX, call.bytesMax())));
             },
             parts.threads())
         .thenApply(records -> new Reply(OK, records.json()));

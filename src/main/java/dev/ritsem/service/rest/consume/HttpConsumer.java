@@ -3,6 +3,7 @@ package dev.ritsem.service.rest.consume;
 import akka.stream.Materializer;
 import dev.ritsem.base.limit.EqualHashes;
 import dev.ritsem.base.limit.HashedCopy;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe: its {@link HttpConsumerActor} begins an operation only when the last one has ended.
  */
 public final class HttpConsumer {
+  private static final int NOT_FOUND = 404;
+
   /**
    * The settings of a consumer.
    *
@@ -73,11 +77,11 @@ public final class HttpConsumer {
   /** Null if keys and values are not decoded. */
   private final @Nullable SchemaDecoder schemas;
 
-  /** Null without a subscription and without an assignment. Also read by {@link #abort}. */
-  private volatile @Nullable PolledGroupMember member;
+  /** Null without a subscription and without an assignment. Also taken by {@link #abort}. */
+  private final AtomicReference<@Nullable PolledGroupMember> member = new AtomicReference<>();
 
   /** The topics of the subscription, which change if it has a pattern; null without one. */
-  private @Nullable Supplier<CompletionStage<Set<String>>> topics;
+  private volatile @Nullable Supplier<CompletionStage<Set<String>>> topics;
 
   private volatile boolean aborted;
 
@@ -118,6 +122,16 @@ public final class HttpConsumer {
     return aborted;
   }
 
+  /** Thread-safe. */
+  void requireNotAborted() {
+    if (aborted) {
+      throw new HttpException(
+          NOT_FOUND,
+          HttpConsumers.UNKNOWN_CONSUMER,
+          "Consumer instance not found: it was closed because this node is short of memory");
+    }
+  }
+
   Options options() {
     return options;
   }
@@ -155,9 +169,10 @@ public final class HttpConsumer {
 
   /** Follows the topics that match the pattern now, and asks the group for news. */
   CompletionStage<Void> refreshSubscription() {
-    return topics == null
+    Supplier<CompletionStage<Set<String>>> wanted = topics;
+    return wanted == null
         ? done(null)
-        : topics.get().thenApply(this::existing).thenCompose(this::resubscribe);
+        : wanted.get().thenApply(this::existing).thenCompose(this::resubscribe);
   }
 
   private CompletionStage<Void> resubscribe(Set<String> names) {
@@ -176,7 +191,7 @@ public final class HttpConsumer {
   }
 
   private void use(@Nullable PolledGroupMember next) {
-    member = next;
+    member.set(next);
     if (next == null) {
       charge(0);
     }
@@ -186,16 +201,29 @@ public final class HttpConsumer {
   }
 
   private @Nullable PolledGroupMember member() {
-    PolledGroupMember last = member;
+    replaceFailedMember();
+    return lastMember();
+  }
+
+  private void replaceFailedMember() {
+    PolledGroupMember last = member.get();
     if (last != null) {
       use(last.orSuccessor());
     }
-    return member;
+  }
+
+  /** It may have failed. */
+  private @Nullable PolledGroupMember lastMember() {
+    PolledGroupMember last = member.get();
+    // Afterwards, so that a member that was taken does not look like no assignment.
+    requireNotAborted();
+    return last;
   }
 
   /** The topics of the subscription; empty if there is none. */
   CompletionStage<Set<String>> subscription() {
-    return topics == null ? done(Set.of()) : topics.get();
+    Supplier<CompletionStage<Set<String>>> wanted = topics;
+    return wanted == null ? done(Set.of()) : wanted.get();
   }
 
   /** The partitions that it reads at the moment. */
@@ -204,27 +232,48 @@ public final class HttpConsumer {
     return current == null ? done(Set.of()) : current.positions().thenApply(Map::keySet);
   }
 
-  /** The positions for the next {@link #read}. */
+  /** Waits a moment for positions to {@link #read} from. */
   CompletionStage<Map<TopicPartition, Long>> readable() {
     PolledGroupMember current = member();
     return current == null ? done(Map.of()) : current.readable();
   }
 
-  /** The records from the {@link #readable} positions on; none if there are none now. */
-  CompletionStage<ConsumedRecords> read(Map<TopicPartition, Long> positions, int bytesMax) {
+  /**
+   * The next records; none if there are none now. While it waits for its turn, the read holds
+   * neither the member nor its positions, which are not charged after an {@link #abort}.
+   *
+   * @param check fails if the partitions must not be read
+   */
+  CompletionStage<ConsumedRecords> read(
+      Function<Set<TopicPartition>, CompletionStage<Void>> check, int bytesMax) {
+    PolledGroupMember current = lastMember();
+    return current == null
+        ? done(noRecords(bytesMax))
+        : current
+            .autoCommit()
+            .thenCompose(
+                committed ->
+                    parts.reader().inTurn(account, peak -> readInTurn(check, bytesMax, peak)));
+  }
+
+  private CompletionStage<ConsumedRecords> readInTurn(
+      Function<Set<TopicPartition>, CompletionStage<Void>> check, int bytesMax, PeakMemory peak) {
+    PolledGroupMember current = Objects.requireNonNull(lastMember());
     ConsumedRecords records = noRecords(bytesMax);
-    PolledGroupMember current = member;
-    if (current == null) {
-      return done(records);
-    }
-    RecordPoll poll =
-        new RecordPoll(
-            parts.reader(), positions, records, parts.clock(), parts.decoders().of(account));
     return current
-        .autoCommit()
-        .thenCompose(committed -> parts.reader().inTurn(account, poll::run))
-        .thenCompose(reached -> current.deliver(positions, reached))
+        .readableNow()
+        .thenCompose(
+            positions ->
+                check
+                    .apply(positions.keySet())
+                    .thenCompose(allowed -> poll(positions, records).run(peak))
+                    .thenCompose(reached -> current.deliver(positions, reached)))
         .thenApply(areOwn -> areOwn ? records : noRecords(bytesMax));
+  }
+
+  private RecordPoll poll(Map<TopicPartition, Long> positions, ConsumedRecords records) {
+    return new RecordPoll(
+        parts.reader(), positions, records, parts.clock(), parts.decoders().of(account));
   }
 
   private ConsumedRecords noRecords(int bytesMax) {
@@ -269,7 +318,10 @@ public final class HttpConsumer {
    */
   CompletionStage<Void> close() {
     // Only a consumer with its own partitions can still commit after a failure.
-    PolledGroupMember last = topics == null ? member() : member;
+    if (topics == null) {
+      replaceFailedMember();
+    }
+    PolledGroupMember last = member.get();
     topics = null;
     return last == null
         ? done(null)
@@ -280,7 +332,8 @@ public final class HttpConsumer {
   void abort() {
     aborted = true;
     memory.release();
-    PolledGroupMember last = member;
+    topics = null;
+    PolledGroupMember last = member.getAndSet(null);
     if (last != null) {
       var unused = last.close();
     }

@@ -23,13 +23,13 @@ final class RecordPoll {
   private final Executor threads;
   private final Map<TopicPartition, Long> reached = new LinkedHashMap<>();
 
-  /** For decoding, in all partitions together. */
+  /** For inflating and decoding, in all partitions together. */
   private long leftNanos = TimeSlice.RESPONSE_NANOS;
 
   /**
    * @param positions where to read, in the order in which to read
-   * @param threads inflate and decode the records; schemas and permissions may arrive on an event
-   *     loop
+   * @param threads inflate and decode the records, one task at a time; schemas and permissions may
+   *     arrive on an event loop
    */
   RecordPoll(
       TopicReader reader,
@@ -65,7 +65,8 @@ final class RecordPoll {
     }
     TopicPartition partition = starts.get(0).getKey();
     return reader
-        .read(partition, starts.get(0).getValue(), Math.max(1, records.room()), memory, threads)
+        .read(
+            partition, starts.get(0).getValue(), Math.max(1, records.room()), memory, this::inflate)
         .thenCompose(
             read -> records.prepare(read).thenApplyAsync(prepared -> add(partition, read), threads))
         .thenCompose(
@@ -75,7 +76,16 @@ final class RecordPoll {
                     : CompletableFuture.completedFuture(null));
   }
 
-  /** Returns whether all records have fitted, in size and in time. */
+  private void inflate(Runnable task) {
+    threads.execute(
+        () -> {
+          TimeSlice time = new TimeSlice(clock, leftNanos);
+          task.run();
+          leftNanos = time.leftNanos();
+        });
+  }
+
+  /** Returns whether all records have fitted, and time is left. */
   private boolean add(TopicPartition partition, ReadRecords read) {
     TimeSlice time = new TimeSlice(clock, leftNanos);
     for (ReadRecord one : read.records()) {
@@ -86,7 +96,7 @@ final class RecordPoll {
     }
     reached.put(partition, read.next());
     leftNanos = time.leftNanos();
-    return true;
+    return leftNanos > 0;
   }
 
   /** A partition that fails does not hold back the records of the others. */

@@ -54,6 +54,8 @@ class RecordPollTest {
   /** Fetch requests that succeed before all others fail. */
   private int fetchesLeft = Integer.MAX_VALUE;
 
+  private MemoryRecords batches =
+      MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
   private Clock clock = new ManualClock(0);
   private Executor threads = Runnable::run;
   private TopicReader reader;
@@ -95,6 +97,38 @@ class RecordPollTest {
 
     clock = new SteppingClock(1_000);
     assertThat(poll()).isEqualTo(Map.of(PARTITIONS.get(0), 1L));
+  }
+
+  @Test
+  void slowInflatingEndsAPollAlsoWithoutRecords() {
+    batches = MemoryRecords.EMPTY;
+    AtomicInteger tasks = new AtomicInteger();
+    threads =
+        task -> {
+          tasks.incrementAndGet();
+          task.run();
+        };
+    Clock slow = new SteppingClock(1_000);
+    clock =
+        new Clock() {
+          @Override
+          public long nowMs() {
+            return 0;
+          }
+
+          @Override
+          public long nanoTime() {
+            return 0;
+          }
+
+          @Override
+          public long threadCpuNanos() {
+            // The first task inflates.
+            return tasks.get() == 1 ? slow.nanoTime() : 0;
+          }
+        };
+
+    assertThat(poll()).containsOnlyKeys(PARTITIONS.get(0));
   }
 
   @Test
@@ -145,9 +179,7 @@ class RecordPollTest {
   private FetchResponseData fetch() {
     PartitionData partition =
         fetchesLeft-- > 0
-            ? new PartitionData()
-                .setRecords(
-                    MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])))
+            ? new PartitionData().setRecords(MemoryRecords.readableRecords(batches.buffer()))
             : new PartitionData().setErrorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
     return new FetchResponseData()
         .setResponses(List.of(new FetchableTopicResponse().setPartitions(List.of(partition))));

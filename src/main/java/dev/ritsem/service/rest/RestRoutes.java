@@ -2,6 +2,7 @@ package dev.ritsem.service.rest;
 
 import akka.Done;
 import akka.stream.Materializer;
+import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.BodySchemas;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 
 /** The paths of Kafka's REST APIs, for the cluster of one node. */
 final class RestRoutes {
+  private static final int LAG_THREADS = 2;
+
   private final ProduceRoutes produce;
   private final KeyAppendRoute appendToKey;
   private final KeyReadRoute readKey;
@@ -50,9 +53,11 @@ final class RestRoutes {
     UserMemory memory = new UserMemory(node.memory());
     UserQuotas quotas = new UserQuotas(node);
     this.topicTurns = new UserTurns(threads);
-    this.lagTurns = new UserTurns(threads);
+    // A reading of the lag inflates batches, which is no quick step.
+    Executor lagThreads = IdleThreads.of("ritsem-rest-lag", LAG_THREADS);
+    this.lagTurns = new UserTurns(lagThreads);
     this.cluster = new ClusterRoutes(node);
-    this.lags = new LagRoutes(cluster, node.newMonitor(threads));
+    this.lags = new LagRoutes(cluster, node.newMonitor(lagThreads));
     this.reader =
         new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata(), node.memory());
     this.follow =

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public final class FairExecutor {
   /** With each task of an owner, the earlier ones count less by this part. */
   private static final int FADING_PART = 8;
 
+  /** A turn of {@link #inSlices} begins no further task after this time. */
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final Executor target;
   private final IntSupplier parallelismMax;
   private final int deferredMax;
@@ -37,6 +41,9 @@ public final class FairExecutor {
 
   /** Null if tasks are not timed. */
   private final @Nullable LongSupplier nanos;
+
+  /** Null if a turn is one task. */
+  private final @Nullable LongSupplier sliceTime;
 
   /** By owner; none is empty. Guarded by this, like all below. */
   private final Map<Object, TreeSet<Place>> waiting = new LinkedHashMap<>();
@@ -97,7 +104,7 @@ public final class FairExecutor {
    * @param parallelismMax how many tasks run at the same time
    */
   public FairExecutor(Executor target, int parallelismMax) {
-    this(target, () -> parallelismMax, Integer.MAX_VALUE, NEWEST_FIRST, null);
+    this(target, () -> parallelismMax, Integer.MAX_VALUE, NEWEST_FIRST, null, null);
   }
 
   private FairExecutor(
@@ -105,8 +112,10 @@ public final class FairExecutor {
       IntSupplier parallelismMax,
       int deferredMax,
       Comparator<Place> order,
-      @Nullable LongSupplier nanos) {
+      @Nullable LongSupplier nanos,
+      @Nullable LongSupplier sliceTime) {
     this.nanos = nanos;
+    this.sliceTime = sliceTime;
     this.target = target;
     this.parallelismMax = parallelismMax;
     this.deferredMax = deferredMax;
@@ -119,12 +128,22 @@ public final class FairExecutor {
    * order: those that are ready too early would fill the memory.
    */
   public static FairExecutor inOrder(Executor target, int parallelismMax) {
-    return new FairExecutor(target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null);
+    return new FairExecutor(
+        target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null, null);
   }
 
   /** The same, limited only by the threads and the queue of the target. */
   public static FairExecutor inOrder(Executor target) {
     return inOrder(target, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #inOrder}, but a turn lasts for a slice of time. An owner with many quick tasks
+   * then waits for the slow task of another once for each slice, and not once for each task.
+   */
+  public static FairExecutor inSlices(Executor target, int parallelismMax, LongSupplier nanos) {
+    return new FairExecutor(
+        target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null, nanos);
   }
 
   /**
@@ -145,7 +164,7 @@ public final class FairExecutor {
    */
   public static FairExecutor cheapFirst(
       Executor target, IntSupplier parallelismMax, int deferredMax, LongSupplier nanos) {
-    return new FairExecutor(target, parallelismMax, deferredMax, OLDEST_FIRST, nanos);
+    return new FairExecutor(target, parallelismMax, deferredMax, OLDEST_FIRST, nanos, null);
   }
 
   /**
@@ -321,10 +340,14 @@ public final class FairExecutor {
     }
   }
 
-  /** A task of the next owner, who then is the last one; null if none waits. */
+  /** The turn of the next owner, who then is the last one; null if none waits. */
   private synchronized @Nullable Runnable take() {
     Object owner = turns.take(any -> true);
-    return owner == null ? null : takeFrom(owner);
+    if (owner == null) {
+      return null;
+    }
+    Runnable task = takeFrom(owner);
+    return sliceTime == null ? task : slice(owner, task, sliceTime);
   }
 
   private synchronized @Nullable Runnable takeFrom(Object owner) {
@@ -339,6 +362,27 @@ public final class FairExecutor {
     place.used = true;
     place.task = null;
     return task == null || nanos == null ? task : timed(owner, task, nanos);
+  }
+
+  private Runnable slice(Object owner, @Nullable Runnable first, LongSupplier time) {
+    return () -> {
+      long begun = time.getAsLong();
+      Runnable task = first;
+      while (task != null) {
+        task.run();
+        task = time.getAsLong() - begun < SLICE_NANOS ? takeFurther(owner) : null;
+      }
+    };
+  }
+
+  /** Null if the owner has no task, or if the target has a call for each one that waits. */
+  private synchronized @Nullable Runnable takeFurther(Object owner) {
+    if (deferred == 0 || !waiting.containsKey(owner)) {
+      return null;
+    }
+    deferred--;
+    turns.remove(owner);
+    return takeFrom(owner);
   }
 
   private Runnable timed(Object owner, Runnable task, LongSupplier time) {

@@ -43,6 +43,28 @@ class FairExecutorTest {
         .containsExactly("flood 3", "honest 1", "flood 2", "honest 0", "flood 1", "flood 0");
   }
 
+  @Test
+  void aSliceHasTheTasksThatBeginWithinTenMilliseconds() {
+    FairExecutor sliced = FairExecutor.inSlices(handedOn::add, 1, () -> nanos);
+    for (int i = 0; i < 4; i++) {
+      sliced.of("slow").execute(() -> spend("slow", 500));
+    }
+    for (int i = 0; i < 5; i++) {
+      sliced.of("quick").execute(() -> spend("quick", 4));
+    }
+    runAll();
+
+    assertThat(done)
+        .containsExactly(
+            "slow", "quick", "quick", "quick", "slow", "quick", "quick", "slow", "slow");
+    assertThat(sliced.deferred()).isZero();
+  }
+
+  private void spend(String name, long ms) {
+    nanos += ms * 1_000_000;
+    done.add(name);
+  }
+
   private void work(String owner, long ms) {
     timed
         .of(owner)

@@ -108,7 +108,9 @@ public final class RecordFeature implements Feature {
                 node.memory(),
                 node.clock()))
         .add(ApiKeys.FETCH, fetch)
-        .add(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(partitions, node.blockingReads()))
+        .add(
+            ApiKeys.LIST_OFFSETS,
+            new ListOffsetsHandler(partitions, node.blockingReads(), node.clock()::nanoTime))
         .add(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(partitions))
         .add(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(partitions))
         .add(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(partitions));

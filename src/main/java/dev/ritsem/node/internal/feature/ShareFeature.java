@@ -130,7 +130,8 @@ public final class ShareFeature implements Feature {
                 node.memory().transients(),
                 (delayMs, task) -> NodeContext.afterMs(node.system(), delayMs, task),
                 node.clock(),
-                FairExecutor.inOrder(node.blockingReads(), LogView.TIME_LOOKUPS_MAX)));
+                FairExecutor.inSlices(
+                    node.blockingReads(), LogView.TIME_LOOKUPS_MAX, node.clock()::nanoTime)));
     addStateHandlers(node, states, stateMetrics);
     addMemberHandlers(node, persister);
     ShareSessions sessions =

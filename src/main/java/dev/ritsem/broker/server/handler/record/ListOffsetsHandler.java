@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -68,10 +69,11 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
 
   /**
    * @param blocking where files may be read
+   * @param nanos the time by which turns are measured
    */
-  public ListOffsetsHandler(PartitionLookup partitions, Executor blocking) {
+  public ListOffsetsHandler(PartitionLookup partitions, Executor blocking, LongSupplier nanos) {
     this.partitions = partitions;
-    this.lookups = FairExecutor.inOrder(blocking, LogView.TIME_LOOKUPS_MAX);
+    this.lookups = FairExecutor.inSlices(blocking, LogView.TIME_LOOKUPS_MAX, nanos);
   }
 
   @Override
@@ -110,7 +112,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   private record Lookup(
       String topic, ListOffsetsPartition wanted, ListOffsetsPartitionResponse result) {}
 
-  /** Searches one partition in each turn of its account, because each may take long. */
+  /** Searches one partition in each task of its account, because each may take long. */
   private final class Search {
     private final ListOffsetsRequestData request;
     private final RequestContext context;

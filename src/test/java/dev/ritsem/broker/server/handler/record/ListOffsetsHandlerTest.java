@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.server.RequestServices;
@@ -23,7 +24,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -40,7 +43,8 @@ class ListOffsetsHandlerTest {
     ListOffsetsHandler handler =
         new ListOffsetsHandler(
             new PartitionLookup(new LedPartitions(), new ImagePublisher()),
-            ForkJoinPool.commonPool());
+            ForkJoinPool.commonPool(),
+            () -> 0);
     ListOffsetsRequestData byTime =
         new ListOffsetsRequestData()
             .setTopics(
@@ -61,7 +65,7 @@ class ListOffsetsHandlerTest {
   }
 
   @Test
-  void eachPartitionIsSearchedInATurnOfItsOwn() {
+  void eachSlowPartitionIsSearchedInATurnOfItsOwn() {
     Queue<Runnable> turns = new ArrayDeque<>();
     LedPartition led = new LedPartitions().add(new TopicId(1, 1), "t", 0);
     AtomicInteger searched = new AtomicInteger();
@@ -83,7 +87,9 @@ class ListOffsetsHandlerTest {
     CompletableFuture<ApiMessage> response =
         HandlerCalls.start(
                 new ListOffsetsHandler(
-                    new PartitionLookup(replicas, new ImagePublisher()), turns::add),
+                    new PartitionLookup(replicas, new ImagePublisher()),
+                    turns::add,
+                    () -> TimeUnit.MILLISECONDS.toNanos(10) * searched.get()),
                 7,
                 new ListOffsetsRequestData().setTopics(List.of(topic)),
                 new ClosableConnection())
@@ -100,13 +106,16 @@ class ListOffsetsHandlerTest {
   @Test
   void theUsersOfAnotherNodeTakeTurns() {
     Queue<Runnable> turns = new ArrayDeque<>();
+    AtomicLong nanos = new AtomicLong();
     ListOffsetsHandler handler =
         new ListOffsetsHandler(
-            new PartitionLookup(new LedPartitions(), new ImagePublisher()), turns::add);
+            new PartitionLookup(new LedPartitions(), new ImagePublisher()),
+            turns::add,
+            () -> nanos.addAndGet(TimeUnit.SECONDS.toNanos(1)));
     for (int i = 0; i < 100; i++) {
-      var unused = search(handler, "mallory");
+      var unused = search(handler, "mallory", 1);
     }
-    CompletableFuture<ApiMessage> other = search(handler, "ada");
+    CompletableFuture<ApiMessage> other = search(handler, "ada", 1);
 
     for (int i = 0; i < 20; i++) {
       turns.remove().run();
@@ -115,9 +124,29 @@ class ListOffsetsHandlerTest {
     assertThat(other).isCompleted();
   }
 
-  private static CompletableFuture<ApiMessage> search(ListOffsetsHandler handler, String user) {
+  @Test
+  void quickPartitionsShareATurn() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    ListOffsetsHandler handler =
+        new ListOffsetsHandler(
+            new PartitionLookup(new LedPartitions(), new ImagePublisher()), turns::add, () -> 0);
+    CompletableFuture<ApiMessage> response = search(handler, "ada", 24);
+    // They keep all threads busy.
+    for (int i = 0; i < LogView.TIME_LOOKUPS_MAX; i++) {
+      var unused = search(handler, "mallory", 1);
+    }
+
+    turns.remove().run();
+
+    assertThat(response).isCompleted();
+  }
+
+  private static CompletableFuture<ApiMessage> search(
+      ListOffsetsHandler handler, String user, int partitions) {
     ListOffsetsTopic topic = new ListOffsetsTopic().setName("t");
-    topic.partitions().add(new ListOffsetsPartition().setTimestamp(5));
+    for (int i = 0; i < partitions; i++) {
+      topic.partitions().add(new ListOffsetsPartition().setPartitionIndex(i).setTimestamp(5));
+    }
     ListOffsetsRequestData request = new ListOffsetsRequestData().setTopics(List.of(topic));
     PayerTag.add(request, user);
     return HandlerCalls.start(handler, 7, request, new ClosableConnection()).sent();

@@ -1,28 +1,40 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import java.net.InetAddress;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tasks of a TLS handshake on other threads, and keeps the socket from being read
  * meanwhile: Netty would buffer all that arrives. Stands between the socket and TLS, which asks for
  * more bytes even if automatic reading is off. Used on the connection's event loop.
+ *
+ * <p>Addresses take turns, because a client can send certificates that are slow to check.
  */
 final class HandshakeTasks extends ChannelOutboundHandlerAdapter implements Executor {
   private final Channel channel;
-  private final Executor blocking;
+  private final ClientNetwork client;
+  private final FairExecutor blocking;
   private int unfinished;
 
-  HandshakeTasks(Channel channel, Executor blocking) {
+  /** Of the latest task. Those before it have begun. */
+  private FairExecutor.@Nullable Place place;
+
+  HandshakeTasks(Channel channel, InetAddress client, FairExecutor blocking) {
+    this.client = ClientNetwork.of(client);
     this.channel = channel;
     this.blocking = blocking;
   }
 
   @Override
   public void execute(Runnable task) {
-    blocking.execute(
+    place = blocking.place(client);
+    place.execute(
         () -> {
           try {
             task.run();
@@ -38,6 +50,13 @@ final class HandshakeTasks extends ChannelOutboundHandlerAdapter implements Exec
   private void finished() {
     unfinished--;
     channel.read();
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    if (place != null && !channel.isOpen()) {
+      boolean unused = place.leave();
+    }
   }
 
   @Override

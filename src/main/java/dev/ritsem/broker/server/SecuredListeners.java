@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.LetterCase;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Setting;
@@ -39,6 +40,7 @@ final class SecuredListeners implements AutoCloseable {
   private final Map<String, ListenerSecurity> byName = new HashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final @Nullable ScheduledExecutorService threads;
+  private final @Nullable FairExecutor handshakes;
 
   /**
    * Loads the keys of all listeners.
@@ -61,6 +63,7 @@ final class SecuredListeners implements AutoCloseable {
       }
     }
     threads = byName.isEmpty() ? null : threads(clock);
+    handshakes = threads == null ? null : new FairExecutor(threads, THREADS);
   }
 
   private ScheduledExecutorService threads(Clock clock) {
@@ -135,13 +138,15 @@ final class SecuredListeners implements AutoCloseable {
   /** Begins what the listener demands of a new connection. */
   void open(Listener listener, SocketConnection connection) {
     ListenerSecurity security = byName.get(listener.name());
-    if (security == null || threads == null) {
+    if (security == null || handshakes == null) {
       connection.openPlaintext(client -> KafkaPrincipal.ANONYMOUS);
     } else if (listener.isPlaintext()) {
       connection.openPlaintext(security::principal);
     } else {
       connection.open(
-          security.encrypts() ? new TlsNegotiation(listener, security, threads, connection) : null,
+          security.encrypts()
+              ? new TlsNegotiation(listener, security, handshakes, connection)
+              : null,
           security.authenticates() ? security : null);
     }
   }

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.security.ListenerSecurity;
 import dev.ritsem.wire.transport.KeyUpdateLimit;
 import dev.ritsem.wire.transport.OpenSslEngineFactory;
@@ -15,7 +16,6 @@ import java.nio.channels.ClosedChannelException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -31,7 +31,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
 
   private final Listener listener;
   private final ListenerSecurity security;
-  private final Executor blocking;
+  private final FairExecutor blocking;
   private final SocketConnection connection;
 
   private boolean begun;
@@ -44,7 +44,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
   TlsNegotiation(
       Listener listener,
       ListenerSecurity security,
-      Executor blocking,
+      FairExecutor blocking,
       SocketConnection connection) {
     this.listener = listener;
     this.security = security;
@@ -74,7 +74,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     }
     begun = true;
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
-    HandshakeTasks tasks = new HandshakeTasks(context.channel(), blocking);
+    HandshakeTasks tasks = new HandshakeTasks(context.channel(), client.getAddress(), blocking);
     SslHandler tls =
         new SslHandler(
             security.newEngine(client.getAddress(), client.getPort()),

@@ -1,10 +1,13 @@
 package dev.ritsem.broker.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
@@ -14,6 +17,10 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -26,6 +33,9 @@ class HandshakeTasksTest {
   private static final int MORE_THAN_SOCKETS_HOLD = 32 << 20;
 
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final Queue<Runnable> handedOn = new ArrayDeque<>();
+  private final FairExecutor threads = new FairExecutor(handedOn::add, 1);
+  private final List<String> served = new ArrayList<>();
 
   @AfterEach
   void stop() {
@@ -42,7 +52,9 @@ class HandshakeTasksTest {
                 .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         SocketChannel client = SocketChannel.open(server.getLocalAddress())) {
       Channel accepted = new NioSocketChannel(server.accept());
-      HandshakeTasks tasks = new HandshakeTasks(accepted, waiting::complete);
+      HandshakeTasks tasks =
+          new HandshakeTasks(
+              accepted, InetAddress.getLoopbackAddress(), new FairExecutor(waiting::complete, 1));
       SslHandler tls = new SslHandler(engine(false), tasks);
       tls.setHandshakeTimeoutMillis(0);
       accepted.pipeline().addFirst(tasks, tls);
@@ -50,6 +62,41 @@ class HandshakeTasksTest {
       var unused = waiting.thenRun(() -> closeSoon(accepted));
 
       assertThatThrownBy(() -> writeAll(client, bytes.clear())).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void addressesTakeTurns() throws Exception {
+    for (int i = 0; i < 20; i++) {
+      var unused = handshakeFrom(i == 10 ? "192.0.2.2" : "192.0.2.1");
+    }
+
+    runAll();
+
+    assertThat(served).hasSize(20).startsWith("192.0.2.1", "192.0.2.2");
+  }
+
+  @Test
+  void theTaskOfAClosedConnectionIsDropped() throws Exception {
+    handshakeFrom("192.0.2.1").close().sync();
+    var unused = handshakeFrom("192.0.2.2");
+
+    runAll();
+
+    assertThat(served).containsExactly("192.0.2.2");
+  }
+
+  private Channel handshakeFrom(String address) throws IOException {
+    Channel channel = new EmbeddedChannel();
+    HandshakeTasks tasks = new HandshakeTasks(channel, InetAddress.getByName(address), threads);
+    channel.pipeline().addFirst(tasks);
+    tasks.execute(() -> served.add(address));
+    return channel;
+  }
+
+  private void runAll() {
+    while (!handedOn.isEmpty()) {
+      handedOn.remove().run();
     }
   }
 

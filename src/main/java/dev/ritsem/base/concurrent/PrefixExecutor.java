@@ -1,6 +1,7 @@
 package dev.ritsem.base.concurrent;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Runs tasks on another executor in the order of {@link PrefixTurns}. It is for work on topics that
@@ -10,7 +11,9 @@ public final class PrefixExecutor {
   private final Executor target;
 
   /** The target has one task for each of these. Guarded by this. */
-  private final PrefixTurns<Runnable> waiting = new PrefixTurns<>();
+  private final PrefixTurns<Waiting> waiting = new PrefixTurns<>();
+
+  private record Waiting(Runnable task, Runnable onShed) {}
 
   /**
    * @param target limits how many tasks run at the same time
@@ -22,16 +25,35 @@ public final class PrefixExecutor {
   /** An executor for the tasks of one topic. */
   public Executor of(String topic) {
     return task -> {
-      add(topic, task);
-      target.execute(() -> next().run());
+      add(topic, new Waiting(task, () -> {}));
+      target.execute(() -> next().task().run());
     };
   }
 
-  private synchronized void add(String topic, Runnable task) {
+  /**
+   * Runs a task, or sheds load if the target rejects it: the busiest prefix loses its newest task.
+   * If the target has a bounded queue, submit all tasks this way.
+   *
+   * @param onShed runs instead of the task if the task is shed, now or later
+   */
+  public void executeOrShed(String topic, Runnable task, Runnable onShed) {
+    add(topic, new Waiting(task, onShed));
+    try {
+      target.execute(() -> next().task().run());
+    } catch (RejectedExecutionException full) {
+      shed().onShed().run();
+    }
+  }
+
+  private synchronized void add(String topic, Waiting task) {
     waiting.add(topic, task);
   }
 
-  private synchronized Runnable next() {
+  private synchronized Waiting shed() {
+    return waiting.shed();
+  }
+
+  private synchronized Waiting next() {
     return waiting.remove();
   }
 }

@@ -1,11 +1,15 @@
 package dev.ritsem.base.concurrent;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +28,17 @@ public final class PrefixTurns<T> {
   /** A name with its items, or a prefix with at least two branches. */
   private final class Branch {
     private final String prefix;
-    private final Queue<T> items = new ArrayDeque<>(1);
+    private final Deque<T> items = new ArrayDeque<>(1);
 
     /** By the character after the prefix; the first has the next turn. */
     private final Map<Character, Branch> branches = new LinkedHashMap<>(2);
 
     Branch(String prefix) {
       this.prefix = prefix;
+    }
+
+    int size() {
+      return items.size() + branches.values().stream().mapToInt(Branch::size).sum();
     }
 
     Branch next() {
@@ -73,6 +81,29 @@ public final class PrefixTurns<T> {
     T item = leaf.items.remove();
     root = afterTurn(top);
     return item;
+  }
+
+  /**
+   * Removes the newest item of the busiest prefix. There must be one. It counts all items, so it is
+   * for short queues.
+   */
+  public T shed() {
+    List<T> removed = new ArrayList<>(1);
+    root = withoutNewest(Objects.requireNonNull(root), removed);
+    return removed.get(0);
+  }
+
+  private @Nullable Branch withoutNewest(Branch branch, List<T> removed) {
+    if (branch.branches.isEmpty()) {
+      removed.add(branch.items.removeLast());
+      return branch.items.isEmpty() ? null : branch;
+    }
+    Branch busiest =
+        Collections.max(branch.branches.values(), Comparator.comparingInt(Branch::size));
+    branch.branches.computeIfPresent(
+        busiest.prefix.charAt(branch.prefix.length()),
+        (key, below) -> withoutNewest(below, removed));
+    return branch.branches.size() == 1 ? branch.next() : branch;
   }
 
   /** What is left of a branch that has had its turn. */

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,6 +158,11 @@ public interface Partition {
    * replica has ended. For one thread.
    */
   default void chargeRemote(int segments) {}
+
+  /** Does what {@link #chargeRemote} does, for a caller that must not hold the replica. */
+  default IntConsumer remoteCharge() {
+    return this::chargeRemote;
+  }
 
   /** What tiered storage needs of the log; null if the replica is offline. */
   default @Nullable LogTiering tiering() {

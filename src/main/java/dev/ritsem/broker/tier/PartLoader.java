@@ -9,6 +9,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
@@ -26,7 +27,7 @@ final class PartLoader {
   private static final Logger logger = LoggerFactory.getLogger(PartLoader.class);
 
   private final Services node;
-  private final RemoteSegments segments;
+  private final Supplier<RemoteSegments> segments;
   private final RemoteLogSegmentMetadata segment;
   private final @Nullable RemoteBatches keep;
 
@@ -46,7 +47,7 @@ final class PartLoader {
    */
   PartLoader(
       Services node,
-      RemoteSegments segments,
+      Supplier<RemoteSegments> segments,
       RemoteLogSegmentMetadata segment,
       @Nullable RemoteBatches keep) {
     this.node = node;
@@ -115,8 +116,9 @@ final class PartLoader {
     }
     // Compaction has removed the last records of the segment.
     long nextOffset = segment.endOffset() + 1;
-    RemoteLogSegmentMetadata next = segments.find(nextOffset).orElse(null);
-    if (next == null || segments.abandonedFrom(next) <= next.endOffset()) {
+    RemoteSegments known = segments.get();
+    RemoteLogSegmentMetadata next = known.find(nextOffset).orElse(null);
+    if (next == null || known.abandonedFrom(next) <= next.endOffset()) {
       throw new EOFException(
           "the remote segment %s ends before offset %s"
               .formatted(segment.remoteLogSegmentId(), offset));
@@ -252,7 +254,7 @@ final class PartLoader {
 
   /** See {@link AbortedSearches#step}. */
   void findAborted(RemoteBatches part) throws IOException, RemoteStorageException {
-    node.aborted().step(segments, id(), part);
+    node.aborted().step(segments.get(), id(), part);
   }
 
   private Uuid id() {

@@ -82,6 +82,11 @@ final class RemoteBatchCache {
     return memory;
   }
 
+  /** How many downloads of a part find memory at once, whatever responses keep. */
+  int downloadsMax() {
+    return (int) (bytesMax / PART_BYTES - bytesMax / 2 / PART_BYTES);
+  }
+
   boolean canHold(int size) {
     return size <= bytesMax;
   }

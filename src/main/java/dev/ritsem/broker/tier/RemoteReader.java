@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -113,11 +114,12 @@ final class RemoteReader {
   /**
    * Brings records into memory.
    *
-   * @param segments of the log, because transactions can be aborted in later ones
+   * @param segments of the log, because transactions can be aborted in later ones. A download that
+   *     waits does not hold them, because each upload replaces them
    * @return fails if the storage does
    */
   CompletableFuture<Void> fetch(
-      RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset) {
+      Supplier<RemoteSegments> segments, RemoteLogSegmentMetadata segment, long offset) {
     PartLoader loader = new PartLoader(services, segments, segment, null);
     RemoteBatches part = cache.use(id(segment), offset);
     if (part == null) {
@@ -129,7 +131,7 @@ final class RemoteReader {
     if (offset > part.firstOffset() || cache.positionAfter(id(segment), offset) >= 0) {
       prefetch(segments, segment, part);
     }
-    return part.aborted().isOutdated(segments)
+    return part.aborted().isOutdated(segments.get())
         ? download(
             segment, new Wanted(id(segment), part.position()), () -> loader.findAborted(part))
         : CompletableFuture.completedFuture(null);
@@ -155,14 +157,14 @@ final class RemoteReader {
    * @param segment has the record before the offset
    */
   CompletableFuture<List<ProducerState>> producersBefore(
-      RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset) {
+      Supplier<RemoteSegments> segments, RemoteLogSegmentMetadata segment, long offset) {
     CompletableFuture<List<ProducerState>> producers = new CompletableFuture<>();
     return download(
             segment,
             new Wanted(id(segment), Wanted.PRODUCERS),
             () ->
                 producers.complete(
-                    services.indexes().replayOf(segments).producersBefore(segment, offset)))
+                    services.indexes().replayOf(segments.get()).producersBefore(segment, offset)))
         .thenCompose(
             done ->
                 producers.isDone()
@@ -202,14 +204,14 @@ final class RemoteReader {
    * one download. A failure is reported when the consumer gets there.
    */
   private void prefetch(
-      RemoteSegments segments, RemoteLogSegmentMetadata first, RemoteBatches current) {
+      Supplier<RemoteSegments> segments, RemoteLogSegmentMetadata first, RemoteBatches current) {
     RemoteLogSegmentMetadata segment = first;
     int position = current.endPosition();
     int parts = downloads.partsAhead();
     for (int i = 0; i < parts && position >= 0 && (i == 0 || !cache.isCrowded()); i++) {
       if (position >= segment.segmentSizeInBytes()) {
         long offset = segment.endOffset() + 1;
-        segment = segments.find(offset).orElse(null);
+        segment = segments.get().find(offset).orElse(null);
         position = 0;
         if (segment == null) {
           return;

@@ -1,10 +1,10 @@
 package dev.ritsem.broker.tier;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
-import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.concurrent.PrefixExecutor;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.TimestampAndOffset;
 import dev.ritsem.wire.record.LogRecord;
@@ -21,7 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.Uuid;
+import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
@@ -34,7 +34,7 @@ final class RemoteTimeSearches {
   private final Semaphore decodings;
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
-  private final FairExecutor queue;
+  private final PrefixExecutor queue;
   private final ScheduledExecutorService timer;
   private final LongSupplier limitMs;
   private final BlockingWaits waits;
@@ -51,24 +51,31 @@ final class RemoteTimeSearches {
       Executor threads,
       ScheduledExecutorService timer,
       LongSupplier limitMs,
-      BlockingWaits waits,
-      Clock clock) {
+      BlockingWaits waits) {
     this.decodings = decodings;
     this.reader = reader;
     this.indexes = indexes;
-    this.queue = FairExecutor.cheapFirst(threads, Integer.MAX_VALUE, clock::nanoTime);
+    this.queue = new PrefixExecutor(threads);
     this.timer = timer;
     this.limitMs = limitMs;
     this.waits = waits;
   }
 
-  /** See {@link dev.ritsem.broker.log.read.RemoteLog#firstAtOrAfter}. */
+  /**
+   * See {@link dev.ritsem.broker.log.read.RemoteLog#firstAtOrAfter}.
+   *
+   * @param segments called when the search runs: each upload replaces them, and they are large
+   */
   CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
-      RemoteSegments segments, long timestampMs, long fromOffset, int givenLimitMs) {
+      String topic,
+      Supplier<RemoteSegments> segments,
+      long timestampMs,
+      OffsetRange notLocal,
+      int givenLimitMs) {
     CompletableFuture<Optional<TimestampAndOffset>> search = new CompletableFuture<>();
     queue.executeOrShed(
-        topicOf(segments),
-        () -> run(search, segments, timestampMs, fromOffset),
+        topic,
+        () -> run(search, segments, timestampMs, notLocal),
         () ->
             search.completeExceptionally(
                 new WireException(
@@ -91,21 +98,22 @@ final class RemoteTimeSearches {
     return search.whenComplete((found, failure) -> end.cancel(false));
   }
 
-  private static Uuid topicOf(RemoteSegments segments) {
-    return segments.all().stream()
-        .findFirst()
-        .map(segment -> segment.topicIdPartition().topicId())
-        .orElse(Uuid.ZERO_UUID);
-  }
-
   // A plugin may throw anything, and the request needs a response.
   private void run(
       CompletableFuture<Optional<TimestampAndOffset>> search,
-      RemoteSegments segments,
+      Supplier<RemoteSegments> current,
       long timestampMs,
-      long fromOffset) {
+      OffsetRange notLocal) {
     try {
-      search.complete(first(search, segments, timestampMs, fromOffset));
+      RemoteSegments segments = current.get();
+      Optional<TimestampAndOffset> found =
+          first(search, segments, current, timestampMs, notLocal.from());
+      long unknown = segments.firstUnknownFrom(notLocal.from());
+      if (unknown < notLocal.to() && found.filter(one -> one.offset() < unknown).isEmpty()) {
+        search.completeExceptionally(TieredLog.noSegmentWith(unknown));
+      } else {
+        search.complete(found);
+      }
     } catch (Throwable e) {
       HeapExhaustion.report(e);
       search.completeExceptionally(
@@ -116,7 +124,11 @@ final class RemoteTimeSearches {
 
   /** Ends early if the search has, because its time is up. */
   private Optional<TimestampAndOffset> first(
-      Future<?> search, RemoteSegments segments, long timestampMs, long fromOffset)
+      Future<?> search,
+      RemoteSegments segments,
+      Supplier<RemoteSegments> current,
+      long timestampMs,
+      long fromOffset)
       throws IOException, RemoteStorageException, InterruptedException {
     for (RemoteLogSegmentMetadata segment : segments.all()) {
       if (search.isDone()) {
@@ -132,7 +144,7 @@ final class RemoteTimeSearches {
       long end = segments.abandonedFrom(segment);
       while (offset <= segment.endOffset() && offset < end && !search.isDone()) {
         waits.await(
-            reader.fetch(segments, segment, offset),
+            reader.fetch(current, segment, offset),
             StorageCalls.limit(segment.segmentSizeInBytes()),
             "the download failed");
         decodings.acquire();

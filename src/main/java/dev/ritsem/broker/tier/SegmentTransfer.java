@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,8 @@ final class SegmentTransfer {
 
   /** For the rest of a copy besides the upload, and for clocks that differ. */
   private static final long ABANDONED_MS = TimeUnit.MINUTES.toMillis(30);
+
+  private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final Duration METADATA_LIMIT = Duration.ofMinutes(2);
 
@@ -280,6 +283,34 @@ final class SegmentTransfer {
    */
   boolean deleteAll(List<RemoteLogSegmentMetadata> segments)
       throws RemoteStorageException, IOException, InterruptedException {
+    List<RemoteLogSegmentMetadata> marked = mark(segments);
+    for (RemoteLogSegmentMetadata segment : marked) {
+      delete(segment);
+    }
+    return marked.size() == segments.size();
+  }
+
+  /**
+   * Deletes the first segments, at least one, until it is time to leave the thread to others.
+   *
+   * @return whether some are left
+   */
+  boolean deleteSlice(List<RemoteLogSegmentMetadata> segments)
+      throws RemoteStorageException, IOException, InterruptedException {
+    long begun = sources.clock().nanoTime();
+    Iterator<RemoteLogSegmentMetadata> left = segments.iterator();
+    while (left.hasNext()) {
+      delete(left.next());
+      if (sources.clock().nanoTime() - begun > SLICE_NANOS) {
+        break;
+      }
+    }
+    return left.hasNext();
+  }
+
+  /** The first step of {@link #deleteAll}; returns the segments that may be deleted now. */
+  List<RemoteLogSegmentMetadata> mark(List<RemoteLogSegmentMetadata> segments)
+      throws RemoteStorageException, IOException, InterruptedException {
     List<RemoteLogSegmentMetadata> marked = new ArrayList<>();
     List<CompletableFuture<Void>> written = new ArrayList<>();
     for (RemoteLogSegmentMetadata segment : segments) {
@@ -293,10 +324,7 @@ final class SegmentTransfer {
       }
     }
     await(CompletableFuture.allOf(written.toArray(new CompletableFuture<?>[0])));
-    for (RemoteLogSegmentMetadata segment : marked) {
-      delete(segment);
-    }
-    return marked.size() == segments.size();
+    return marked;
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.tier;
 
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.concurrent.PrefixExecutor;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.tier.config.TierSettings;
 import java.util.List;
@@ -88,6 +89,7 @@ final class TierThreads {
   final class Pool implements Executor {
     private final ThreadPoolExecutor threads;
     private final Executor executor;
+    private final PrefixExecutor turns = new PrefixExecutor(this);
     private final ToIntFunction<Settings> size;
 
     private Pool(String name, int waitingMax, ToIntFunction<Settings> size) {
@@ -100,6 +102,11 @@ final class TierThreads {
     @Override
     public void execute(Runnable task) {
       executor.execute(task);
+    }
+
+    /** For the tasks of a topic, which take turns by its prefix. The queue must have no limit. */
+    Executor of(String topic) {
+      return turns.of(topic);
     }
 
     /** The share of the threads that have no task. */

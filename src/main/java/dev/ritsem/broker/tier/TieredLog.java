@@ -228,7 +228,7 @@ final class TieredLog implements RemoteLog {
     return known.find(offset).orElseThrow(() -> noSegmentWith(offset));
   }
 
-  private static WireException noSegmentWith(long offset) {
+  static WireException noSegmentWith(long offset) {
     return new WireException(
         ErrorCode.REPLICA_NOT_AVAILABLE, "No remote segment contains offset " + offset);
   }
@@ -240,7 +240,7 @@ final class TieredLog implements RemoteLog {
     if (known == null || segment == null) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> download = reader.fetch(known, segment, offset);
+    CompletableFuture<Void> download = reader.fetch(this::loaded, segment, offset);
     CompletableFuture<Void> ended =
         download.handle(
             (part, failure) -> {
@@ -277,21 +277,9 @@ final class TieredLog implements RemoteLog {
   @Override
   public CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
       long timestampMs, OffsetRange notLocal, int limitMs) {
-    RemoteSegments known = segments;
-    if (known == null) {
-      return CompletableFuture.failedFuture(notKnown());
-    }
-    long unknown = known.firstUnknownFrom(notLocal.from());
-    return searches
-        .firstAtOrAfter(known, timestampMs, notLocal.from(), limitMs)
-        .thenApply(
-            found -> {
-              if (unknown < notLocal.to()
-                  && found.filter(one -> one.offset() < unknown).isEmpty()) {
-                throw noSegmentWith(unknown);
-              }
-              return found;
-            });
+    return segments == null
+        ? CompletableFuture.failedFuture(notKnown())
+        : searches.firstAtOrAfter(name.topic(), this::loaded, timestampMs, notLocal, limitMs);
   }
 
   @Override
@@ -300,7 +288,7 @@ final class TieredLog implements RemoteLog {
     RemoteLogSegmentMetadata segment = known == null ? null : known.find(offset - 1).orElse(null);
     return known == null || segment == null
         ? CompletableFuture.failedFuture(notKnown())
-        : reader.producersBefore(known, segment, offset);
+        : reader.producersBefore(this::loaded, segment, offset);
   }
 
   private static WireException notKnown() {

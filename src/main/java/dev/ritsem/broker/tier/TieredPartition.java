@@ -298,17 +298,19 @@ final class TieredPartition {
   /**
    * As the leader: raises the log start beyond what has expired, and deletes what lies before it.
    * The start is raised first, so that no reader looks for a deleted segment.
+   *
+   * @return whether more is to be deleted in another slice
    */
-  void expire(long nowMs) throws RemoteStorageException, IOException, InterruptedException {
+  boolean expire(long nowMs) throws RemoteStorageException, IOException, InterruptedException {
     PartitionView view = partition.view();
     LogTiering tiering = partition.tiering();
     LogView now = view.log();
     RemoteSegments segments = log.segments();
     if (tiering == null || now == null || segments == null) {
-      return;
+      return false;
     }
     if (!segments.gaps().isEmpty() && readsAgain(view)) {
-      return;
+      return false;
     }
     List<RemoteLogSegmentMetadata> known = known();
     long first =
@@ -325,7 +327,7 @@ final class TieredPartition {
         || known.stream().anyMatch(one -> one.endOffset() < now.logStartOffset())) {
       commitLogStartOffset(start);
     }
-    deleteUnreachable(known, start);
+    return deleteUnreachable(known, start);
   }
 
   /**
@@ -375,8 +377,9 @@ final class TieredPartition {
    * A copy that looks abandoned may have finished in a record that this node has not read yet. So
    * it is deleted only if it is still unfinished after the metadata was read again.
    */
-  private void deleteUnreachable(List<RemoteLogSegmentMetadata> known, long logStartOffset)
+  private boolean deleteUnreachable(List<RemoteLogSegmentMetadata> known, long logStartOffset)
       throws RemoteStorageException, IOException, InterruptedException {
+    List<RemoteLogSegmentMetadata> unreachable = new ArrayList<>();
     Set<RemoteLogSegmentId> toConfirm = new HashSet<>();
     for (RemoteLogSegmentMetadata segment : known) {
       if (transfer.mayBeCopied(segment)) {
@@ -385,23 +388,30 @@ final class TieredPartition {
       boolean confirmed =
           overdue.contains(segment.remoteLogSegmentId()) || !(metadata instanceof SegmentHistory);
       if (isExpired(segment, logStartOffset) || (isUnfinished(segment) && confirmed)) {
-        transfer.delete(segment);
+        unreachable.add(segment);
       } else if (isUnfinished(segment)) {
         toConfirm.add(segment.remoteLogSegmentId());
       }
     }
+    boolean hasMore = transfer.deleteSlice(unreachable);
     boolean unused = refresh();
+    if (hasMore) {
+      return true;
+    }
     if (!toConfirm.isEmpty() && metadata instanceof SegmentHistory history) {
       history.readAgain(name);
     }
     overdue = toConfirm;
+    return false;
   }
 
   /**
    * Deletes all segments up to this tiered epoch, because the topic is deleted or the epoch has
    * ended. {@link DeletedTieredTopics} finds those that another leader may still copy.
+   *
+   * @return whether more is to be deleted in another slice
    */
-  void deleteAll() throws RemoteStorageException, IOException, InterruptedException {
-    boolean unused = transfer.deleteAll(known());
+  boolean deleteAll() throws RemoteStorageException, IOException, InterruptedException {
+    return transfer.deleteSlice(transfer.mark(known()));
   }
 }

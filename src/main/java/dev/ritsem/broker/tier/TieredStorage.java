@@ -32,6 +32,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
@@ -113,10 +114,13 @@ public final class TieredStorage {
             parts.sources().clock(),
             () ->
                 Math.min(memory / INDEX_PART, setting(TierSettings.INDEX_CACHE_TOTAL_SIZE_BYTES)));
+    RemoteBatchCache cache = new RemoteBatchCache(memory);
     Downloads downloads =
         new Downloads(
             threads.readers(),
-            () -> parts.settings().get().get(TierSettings.READER_THREADS),
+            () ->
+                Math.min(
+                    cache.downloadsMax(), parts.settings().get().get(TierSettings.READER_THREADS)),
             threads.timer(),
             fetchLimit,
             settings.get(TierSettings.READER_MAX_PENDING_TASKS),
@@ -134,14 +138,7 @@ public final class TieredStorage {
     this.scrubber =
         new RemoteScrubber(scans, threads.scrubber(), parts.settings(), parts.sources().clock());
     this.reader =
-        new RemoteReader(
-            streams,
-            threads.calls(),
-            indexes,
-            scans,
-            new RemoteBatchCache(memory),
-            downloads,
-            metrics);
+        new RemoteReader(streams, threads.calls(), indexes, scans, cache, downloads, metrics);
     this.searches =
         new RemoteTimeSearches(
             new Semaphore(LogView.TIME_LOOKUPS_MAX, /* fair= */ true),
@@ -150,8 +147,7 @@ public final class TieredStorage {
             threads.searches(),
             threads.timer(),
             () -> setting(TierSettings.LIST_OFFSETS_TIMEOUT_MS),
-            threads.waits(),
-            parts.sources().clock());
+            threads.waits());
     this.copyLimit = limit(TierSettings.COPY_MAX_BYTES_PER_SECOND);
     this.transfer =
         new SegmentTransfer(
@@ -331,49 +327,66 @@ public final class TieredStorage {
         one.stop();
         if (!one.isBusy()) {
           all.remove();
-          one.partition().chargeRemote(0);
-          delete(one.name(), one.tieredEpoch());
+          delete(new Deleted(one.name(), one.tieredEpoch(), one.partition().remoteCharge()));
         }
       }
     }
   }
 
+  /** A partition of a deleted topic, without its replica. */
+  private record Deleted(
+      org.apache.kafka.common.TopicIdPartition name, int tieredEpoch, IntConsumer charge) {}
+
   /**
-   * Deletes the segments of a deleted topic's partition, without holding its replica. After a
-   * failure they are left to {@link DeletedTieredTopics}, unless a plugin has the metadata.
+   * Deletes the next slice of segments. Those that are left stay charged. On the timer's thread.
    */
-  private void delete(org.apache.kafka.common.TopicIdPartition name, int tieredEpoch) {
-    threads
-        .expirations()
-        .execute(
-            () -> {
-              if (tryToDelete(name, tieredEpoch) || parts.metadata() instanceof SegmentHistory) {
-                threads.onTimer(() -> forget(name));
-              } else {
-                var unused =
-                    threads
-                        .timer()
-                        .schedule(
-                            () -> delete(name, tieredEpoch),
-                            setting(TierSettings.TASK_INTERVAL_MS),
-                            TimeUnit.MILLISECONDS);
-              }
-            });
+  private void delete(Deleted partition) {
+    if (parts.metadata() instanceof SegmentHistory history) {
+      int left = history.segmentCount(partition.name());
+      if (left == 0) {
+        forget(partition);
+        return;
+      }
+      partition.charge().accept(left);
+    }
+    threads.expirations().of(partition.name().topic()).execute(() -> deleteSlice(partition));
   }
 
+  /**
+   * After a failure the segments are left to {@link DeletedTieredTopics}, unless a plugin has the
+   * metadata.
+   */
   // A plugin may throw anything.
-  private boolean tryToDelete(org.apache.kafka.common.TopicIdPartition name, int tieredEpoch) {
+  private void deleteSlice(Deleted partition) {
     try {
-      boolean unused =
-          transfer.deleteAll(TieredPartition.known(parts.metadata(), name, tieredEpoch));
-      return true;
+      boolean hasMore =
+          transfer.deleteSlice(
+              transfer.mark(
+                  TieredPartition.known(
+                      parts.metadata(), partition.name(), partition.tieredEpoch())));
+      threads.onTimer(hasMore ? () -> delete(partition) : () -> forget(partition));
     } catch (Exception | LinkageError e) {
       logger.warn(
           "{}: the remote segments of the deleted topic will be deleted later: {}",
-          name.topicPartition(),
+          partition.name().topicPartition(),
           e.toString());
-      return false;
+      if (parts.metadata() instanceof SegmentHistory) {
+        threads.onTimer(() -> forget(partition));
+      } else {
+        var unused =
+            threads
+                .timer()
+                .schedule(
+                    () -> delete(partition),
+                    setting(TierSettings.TASK_INTERVAL_MS),
+                    TimeUnit.MILLISECONDS);
+      }
     }
+  }
+
+  private void forget(Deleted partition) {
+    forget(partition.name());
+    partition.charge().accept(0);
   }
 
   private void forget(UploadScheduler ended) {

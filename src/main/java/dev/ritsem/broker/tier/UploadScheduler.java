@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,9 @@ final class UploadScheduler {
   private final Supplier<Settings> settings;
   private final ClockAndRandomness sources;
 
+  /** The task that waits for a thread. The queue holds nothing else of this object. */
+  private final AtomicReference<@Nullable Runnable> queued = new AtomicReference<>();
+
   /** Also read by tasks, metrics and requests. */
   private volatile Role role = Role.OFFLINE;
 
@@ -53,6 +58,9 @@ final class UploadScheduler {
   // While busy, the fields below belong to the task.
   private boolean deleted;
   private long nextExpirationNanos;
+
+  /** Whether an expiration has another slice, which does not wait for a pause of the copies. */
+  private boolean expiresMore;
 
   private final CopyDelay delay;
 
@@ -116,6 +124,9 @@ final class UploadScheduler {
   void stop() {
     deletes = true;
     role = Role.OFFLINE;
+    if (queued.getAndSet(null) != null) {
+      busy = false;
+    }
   }
 
   /** Whether this replica led when it was last seen with a role. */
@@ -161,15 +172,20 @@ final class UploadScheduler {
   /** Starts the task that is due. */
   void runDue() {
     long now = sources.clock().nanoTime();
-    if (busy || deleted || role == Role.OFFLINE || nextNanos - now > 0) {
+    boolean pauses = nextNanos - now > 0;
+    if (busy
+        || deletes
+        || role == Role.OFFLINE
+        || (pauses && !(expiresMore && role == Role.LEADER))) {
       return;
     }
     if (role == Role.LEADER) {
       // In turn, so that none of the two keeps the other from its work.
-      expires = !expires && nextExpirationNanos - now <= 0;
+      expires = pauses || (!expires && nextExpirationNanos - now <= 0);
       int epoch = leaderEpoch;
       if (expires) {
-        start(threads.expirations(), this::expireNow);
+        long copyNanos = nextNanos;
+        start(threads.expirations(), () -> expireNow(copyNanos));
       } else {
         start(threads.copiers(), () -> attempt(() -> copy(epoch)));
       }
@@ -188,9 +204,8 @@ final class UploadScheduler {
   }
 
   private long deleteNow() throws RemoteStorageException, IOException, InterruptedException {
-    tiered.deleteAll();
-    deleted = true;
-    return intervalMs();
+    deleted = !tiered.deleteAll();
+    return deleted ? intervalMs() : 0;
   }
 
   private long follow(int epoch) throws RemoteStorageException, IOException, InterruptedException {
@@ -200,21 +215,26 @@ final class UploadScheduler {
     return tiered.nextToCopy(sources.clock().nowMs()).isPresent() ? copy(epoch) : intervalMs();
   }
 
-  /** Deletes what has expired, and sets the time for that again. Copies follow without a pause. */
+  /**
+   * Deletes what has expired, and sets the time for that again.
+   *
+   * @param copyNanos when copies are due; returns the pause until then
+   */
   // A plugin may throw anything; the next attempt follows.
-  private long expireNow() {
+  private long expireNow(long copyNanos) {
+    expiresMore = false;
     long pauseMs = NOT_LOADED_MS;
     try {
       if (tiered.refresh()) {
-        tiered.expire(sources.clock().nowMs());
-        pauseMs = intervalMs();
+        expiresMore = tiered.expire(sources.clock().nowMs());
+        pauseMs = expiresMore ? 0 : intervalMs();
       }
       expirationFailures = 0;
     } catch (Exception | LinkageError e) {
       pauseMs = pauseAfter(e, expirationFailures++, "expired remote segments cannot be deleted");
     }
     nextExpirationNanos = sources.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
-    return 0;
+    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(copyNanos - sources.clock().nanoTime()));
   }
 
   private long copy(int epoch) throws RemoteStorageException, IOException, InterruptedException {
@@ -292,7 +312,17 @@ final class UploadScheduler {
    */
   private void start(TierThreads.Pool pool, LongSupplier task) {
     busy = true;
-    pool.execute(() -> run(task));
+    queued.set(() -> run(task));
+    pool.of(name().topic()).execute(taking(queued));
+  }
+
+  private static Runnable taking(AtomicReference<@Nullable Runnable> queued) {
+    return () -> {
+      Runnable task = queued.getAndSet(null);
+      if (task != null) {
+        task.run();
+      }
+    };
   }
 
   private void run(LongSupplier task) {
@@ -311,7 +341,7 @@ final class UploadScheduler {
   private void onTaskEnded(OptionalLong pauseMs) {
     busy = false;
     nextNanos = sources.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs.orElse(0));
-    if (pauseMs.equals(OptionalLong.of(0))
+    if ((expiresMore || pauseMs.equals(OptionalLong.of(0)))
         && role == Role.LEADER
         && tiered.log().segments() != null) {
       runDue();

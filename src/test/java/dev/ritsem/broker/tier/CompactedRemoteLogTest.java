@@ -152,7 +152,7 @@ class CompactedRemoteLogTest {
 
   private long firstFrom(RemoteSegments segments, long offset) throws IOException {
     RemoteLogSegmentMetadata segment = segments.find(offset).orElseThrow();
-    reader.fetch(segments, segment, offset).join();
+    reader.fetch(() -> segments, segment, offset).join();
     LogRead read =
         Objects.requireNonNull(
             reader.read(segment, offset, 1, /* atLeastOneBatch= */ true, Long.MAX_VALUE));

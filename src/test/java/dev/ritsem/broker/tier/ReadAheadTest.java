@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
@@ -138,10 +139,12 @@ class ReadAheadTest extends TieredPartitionInMemory {
             waiting::add,
             timer,
             () -> 1,
-            BlockingWaits.BLOCKING,
-            clock);
+            BlockingWaits.BLOCKING);
 
-    assertThat(searches.firstAtOrAfter(segments, 1, 0, 1).toCompletableFuture())
+    assertThat(
+            searches
+                .firstAtOrAfter("orders", () -> segments, 1, new OffsetRange(0, 1), 1)
+                .toCompletableFuture())
         .failsWithin(Duration.ofSeconds(30));
     waiting.forEach(Runnable::run);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.disk.NioDisk;
@@ -61,13 +62,21 @@ class RemoteTimeSearchesTest extends TieredPartitionInMemory {
     ExecutorService thread = Executors.newSingleThreadExecutor();
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            decodings, reader, indexes, thread, timer, () -> 60_000, BlockingWaits.BLOCKING, clock);
+            decodings, reader, indexes, thread, timer, () -> 60_000, BlockingWaits.BLOCKING);
     try {
-      assertThatThrownBy(searches.firstAtOrAfter(segments, 1, 0, 300).toCompletableFuture()::join)
+      assertThatThrownBy(
+              searches
+                      .firstAtOrAfter("orders", () -> segments, 1, new OffsetRange(0, 1), 300)
+                      .toCompletableFuture()
+                  ::join)
           .hasMessageContaining("timed out");
 
       decodings.release();
-      assertThat(searches.firstAtOrAfter(segments, 1, 0, 0).toCompletableFuture().join())
+      assertThat(
+              searches
+                  .firstAtOrAfter("orders", () -> segments, 1, new OffsetRange(0, 1), 0)
+                  .toCompletableFuture()
+                  .join())
           .isPresent();
     } finally {
       thread.shutdownNow();
@@ -77,7 +86,7 @@ class RemoteTimeSearchesTest extends TieredPartitionInMemory {
 
   private static long offsetFor(Log log, long timestampMs) {
     return log.view()
-        .offsetForTimestamp(timestampMs, 60_000, Runnable::run)
+        .offsetForTimestamp(timestampMs, 60_000, Runnable::run, log::view)
         .toCompletableFuture()
         .join()
         .orElseThrow()

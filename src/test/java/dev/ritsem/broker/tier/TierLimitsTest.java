@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.read.TimestampAndOffset;
@@ -170,7 +171,7 @@ class TierLimitsTest {
     RemoteReader reader = reader(remote, indexes(remote));
     assertThat(limit.begin(1_000_000)).isZero();
 
-    CompletableFuture<Void> download = reader.fetch(RemoteSegments.NONE, segment(), 0);
+    CompletableFuture<Void> download = reader.fetch(() -> RemoteSegments.NONE, segment(), 0);
     assertThat(download).isNotDone();
     reader.close();
     assertThat(download).isCompletedExceptionally();
@@ -189,10 +190,11 @@ class TierLimitsTest {
             neverRun -> {},
             timer,
             () -> 60_000,
-            BlockingWaits.BLOCKING,
-            clock);
+            BlockingWaits.BLOCKING);
     CompletableFuture<Optional<TimestampAndOffset>> search =
-        searches.firstAtOrAfter(RemoteSegments.NONE, 1, 0, 10).toCompletableFuture();
+        searches
+            .firstAtOrAfter("orders", () -> RemoteSegments.NONE, 1, new OffsetRange(0, 1), 10)
+            .toCompletableFuture();
 
     assertThatThrownBy(search::join)
         .cause()

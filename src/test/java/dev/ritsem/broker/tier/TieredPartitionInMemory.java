@@ -157,8 +157,7 @@ abstract class TieredPartitionInMemory {
                 Runnable::run,
                 timer,
                 () -> 1_000,
-                BlockingWaits.BLOCKING,
-                clock),
+                BlockingWaits.BLOCKING),
             new DeletionCheck.Services(
                 scans,
                 Runnable::run,

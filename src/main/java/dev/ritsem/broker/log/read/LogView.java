@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,17 +133,29 @@ public interface LogView {
    *
    * @param remoteMsMax maximum time for the remote storage; 0 for that of the node's settings
    * @param blocking where files may be read
+   * @param current gives the view after the remote search, which may wait long and holds none
    * @return fails with a WireException of the remote storage
    */
   default CompletionStage<Optional<TimestampAndOffset>> offsetForTimestamp(
-      long timestampMs, int remoteMsMax, Executor blocking) {
-    return logStartOffset() >= localLogStartOffset()
+      long timestampMs, int remoteMsMax, Executor blocking, Supplier<LogView> current) {
+    long localStart = localLogStartOffset();
+    return logStartOffset() >= localStart
         ? CompletableFuture.completedFuture(offsetForTimestamp(timestampMs))
         : remote()
-            .firstAtOrAfter(
-                timestampMs, new OffsetRange(logStartOffset(), localLogStartOffset()), remoteMsMax)
+            .firstAtOrAfter(timestampMs, new OffsetRange(logStartOffset(), localStart), remoteMsMax)
             .thenApplyAsync(
-                found -> found.isPresent() ? found : offsetForTimestamp(timestampMs), blocking);
+                found -> found.or(() -> current.get().localFrom(localStart, timestampMs)),
+                blocking);
+  }
+
+  /** Goes on with a search that has found nothing before an offset. */
+  private Optional<TimestampAndOffset> localFrom(long offset, long timestampMs) {
+    if (localLogStartOffset() > Math.max(offset, logStartOffset())
+        || opening(logStartOffset()) != null) {
+      throw new WireException(
+          ErrorCode.REPLICA_NOT_AVAILABLE, "The local log has changed during the offset lookup");
+    }
+    return offsetForTimestamp(timestampMs);
   }
 
   /**

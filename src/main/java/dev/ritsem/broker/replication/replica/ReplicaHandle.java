@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -603,6 +604,11 @@ public final class ReplicaHandle implements Partition {
   @Override
   public void chargeRemote(int segments) {
     logMemory.followRemote(segments);
+  }
+
+  @Override
+  public IntConsumer remoteCharge() {
+    return logMemory::followRemote;
   }
 
   /** The replicas on other nodes. */

@@ -281,7 +281,7 @@ public final class SharePartition {
     }
     return StartOffset.of(
             parts.values().offsetReset(key.groupId()),
-            partition.view().leaderLog(PartitionRead.NO_EPOCH),
+            () -> partition.view().leaderLog(PartitionRead.NO_EPOCH),
             parts.clock().nowMs(),
             this::loadInTurn)
         .thenApply(start -> new Loaded(state, start));

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Where a share group begins in a partition that it has not read yet. */
 final class StartOffset {
@@ -17,19 +18,22 @@ final class StartOffset {
    *
    * @param blocking where files may be read
    */
-  static CompletionStage<Long> of(String offsetReset, LogView log, long nowMs, Executor blocking) {
+  static CompletionStage<Long> of(
+      String offsetReset, Supplier<LogView> current, long nowMs, Executor blocking) {
+    LogView log = current.get();
+    long end = log.highWatermark();
     return switch (offsetReset) {
-      case ShareGroupSettings.LATEST -> CompletableFuture.completedFuture(log.highWatermark());
+      case ShareGroupSettings.LATEST -> CompletableFuture.completedFuture(end);
       case ShareGroupSettings.EARLIEST -> CompletableFuture.completedFuture(log.logStartOffset());
       default ->
           log.offsetForTimestamp(
-                  before(nowMs, ShareGroupSettings.durationOf(offsetReset)), 0, blocking)
+                  before(nowMs, ShareGroupSettings.durationOf(offsetReset)), 0, blocking, current)
               .thenApply(
                   found ->
                       found
                           .map(TimestampAndOffset::offset)
-                          .filter(offset -> offset < log.highWatermark())
-                          .orElse(log.highWatermark()));
+                          .filter(offset -> offset < end)
+                          .orElse(end));
     };
   }
 

@@ -9,6 +9,7 @@ import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.log.read.TimestampAndOffset;
+import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -255,11 +257,14 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     if (!isKnown(wanted.timestamp(), version)) {
       throw new WireException(ErrorCode.UNSUPPORTED_VERSION, "unsupported timestamp");
     }
-    PartitionView partition = partitions.byName(topic, wanted.partitionIndex()).view();
-    LogView view =
-        request.replicaId() == DEBUGGING_REPLICA
-            ? partition.readableLog(wanted.currentLeaderEpoch())
-            : partition.leaderLog(wanted.currentLeaderEpoch());
+    Partition replica = partitions.byName(topic, wanted.partitionIndex());
+    PartitionView partition = replica.view();
+    Function<PartitionView, LogView> logOf =
+        now ->
+            request.replicaId() == DEBUGGING_REPLICA
+                ? now.readableLog(wanted.currentLeaderEpoch())
+                : now.leaderLog(wanted.currentLeaderEpoch());
+    LogView view = logOf.apply(partition);
     boolean searches = wanted.timestamp() >= 0 || wanted.timestamp() == MAX_TIMESTAMP;
     CompletableFuture<Void> opening = searches ? view.opening(view.logStartOffset()) : null;
     if (opening != null) {
@@ -267,14 +272,19 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     }
     boolean readCommitted = request.isolationLevel() == READ_COMMITTED;
     long end = readCommitted ? view.lastStableOffset() : view.highWatermark();
+    boolean catchesUp = view.highWatermark() < partition.epochStart();
     return (wanted.timestamp() >= 0
-            ? view.offsetForTimestamp(wanted.timestamp(), request.timeoutMs(), turns)
+            ? view.offsetForTimestamp(
+                    wanted.timestamp(),
+                    request.timeoutMs(),
+                    turns,
+                    () -> logOf.apply(replica.view()))
                 .thenApply(found -> found.filter(record -> record.offset() < end))
             : CompletableFuture.completedFuture(
                 named(view, wanted.timestamp(), end, partition.config().isTiered())))
         .thenApply(
             found -> {
-              if (mayBeBehind(partition, view, wanted.timestamp(), found)) {
+              if (mayBeBehind(catchesUp, wanted.timestamp(), found)) {
                 throw new WireException(
                     version < FIRST_VERSION_WITH_UNAVAILABLE_OFFSET
                         ? ErrorCode.LEADER_NOT_AVAILABLE
@@ -290,9 +300,9 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
    * before it (KIP-207).
    */
   private static boolean mayBeBehind(
-      PartitionView partition, LogView view, long timestamp, Optional<TimestampAndOffset> found) {
+      boolean catchesUp, long timestamp, Optional<TimestampAndOffset> found) {
     boolean asksForEnd = timestamp == LATEST || (timestamp >= 0 && found.isEmpty());
-    return asksForEnd && view.highWatermark() < partition.epochStart();
+    return asksForEnd && catchesUp;
   }
 
   private static boolean isKnown(long timestamp, short version) {

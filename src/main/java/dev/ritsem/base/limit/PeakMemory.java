@@ -79,6 +79,23 @@ public final class PeakMemory implements AutoCloseable {
     }
   }
 
+  /**
+   * To be called before something is kept that outlasts the operation and is charged otherwise,
+   * where it cannot be refused. Holds nothing.
+   *
+   * @throws NoMemoryNow if the account has pinned more than a little, and may pin no more
+   */
+  public void requireRoom() {
+    // With a claim, the operation was admitted, and must not be refused for what it holds itself.
+    if (budget != null && claim == null) {
+      SharedBudget<String>.Claim probe = budget.tryPin(account, 0);
+      if (probe == null) {
+        throw new NoMemoryNow();
+      }
+      probe.release();
+    }
+  }
+
   /** Releases all buffers. It can be used again afterwards. */
   @Override
   public void close() {

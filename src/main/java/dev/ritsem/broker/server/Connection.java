@@ -142,4 +142,12 @@ public interface Connection {
 
   /** Removes a listener of {@link #onClose}; called on the event loop. */
   default void forgetOnClose(Runnable listener) {}
+
+  /**
+   * Whether the connection has closed or lost its memory. Then {@link Reply#hold} no longer stops a
+   * client that takes too much. Called on the event loop.
+   */
+  default boolean isLost() {
+    return false;
+  }
 }

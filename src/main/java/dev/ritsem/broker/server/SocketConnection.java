@@ -384,6 +384,12 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     closeListeners.remove(listener);
   }
 
+  @Override
+  public boolean isLost() {
+    evictions.releaseAll();
+    return closed;
+  }
+
   // Requests in.
 
   @Override

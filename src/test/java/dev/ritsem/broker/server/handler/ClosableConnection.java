@@ -95,6 +95,11 @@ public final class ClosableConnection implements Connection {
     listeners.remove(listener);
   }
 
+  @Override
+  public boolean isLost() {
+    return closed;
+  }
+
   /** Runs tasks immediately. */
   private static final class Caller extends AbstractExecutorService
       implements ScheduledExecutorService {

@@ -309,7 +309,11 @@ final class ProduceOperation {
     try {
       return check == null
           ? validate(records, rules, round, null)
-          : check.validate(scan -> validate(records, rules, round, scan), reply::hold);
+          : check.validate(
+              scan -> validate(records, rules, round, scan), () -> requireRoom(round), reply::hold);
+    } catch (PeakMemory.NoMemoryNow e) {
+      partition.refused(batch, ErrorCode.REQUEST_TIMED_OUT);
+      throw new BatchRejected(ErrorCode.REQUEST_TIMED_OUT, "No memory for the batch now");
     } catch (BatchRejected e) {
       if (check != null || e.error() == ErrorCode.REQUEST_TIMED_OUT) {
         partition.refused(batch, e.error());
@@ -344,17 +348,29 @@ final class ProduceOperation {
               round.compression,
               round.memory,
               schemas);
-    } catch (PeakMemory.NoMemoryNow e) {
-      throw new BatchRejected(ErrorCode.REQUEST_TIMED_OUT, "No memory for a large batch now");
     } catch (BatchRejected e) {
       invalidRecords += e.recordErrors().size();
+      if (!e.recordErrors().isEmpty()) {
+        requireRoom(round);
+      }
       throw e;
     }
     if (batches.isRewritten()) {
+      requireRoom(round);
       grownBytes += Math.max(0, batches.sizeInBytes() - records.remaining());
       reply.hold(batches.buffer().capacity());
     }
     return batches;
+  }
+
+  /**
+   * To be called before a batch keeps more than its part of the request. A client that takes too
+   * much loses its connection, but its requests go on, as acks=0 needs, and must not grow on.
+   */
+  private void requireRoom(Round round) {
+    if (context.connection().isLost()) {
+      round.memory.requireRoom();
+    }
   }
 
   /** The result of {@link #validate}, which counts only after the transaction is verified. */

@@ -150,11 +150,13 @@ final class SchemaCheck {
    * The batch with all that is known.
    *
    * @param validation of the rest
+   * @param requireRoom throws if the batch may not begin to wait
    * @param hold charges the client for what the batch keeps while it waits, on any thread
    * @throws Waiting if this has to be called again later
    * @throws BatchRejected if a schema is wrong, or the registry does not respond
    */
-  ValidatedBatches validate(Function<SchemaScan, ValidatedBatches> validation, LongConsumer hold) {
+  ValidatedBatches validate(
+      Function<SchemaScan, ValidatedBatches> validation, Runnable requireRoom, LongConsumer hold) {
     if (result != null) {
       return result.get();
     }
@@ -165,6 +167,7 @@ final class SchemaCheck {
       if (++rounds > ROUNDS_MAX) {
         throw BatchRejected.withoutSchemas("The batch has too many schemas for one lookup");
       }
+      requireRoom.run();
       hold.accept(bytesWaitingWith(unknown.keys(), unknown.values()));
       throw new Waiting(
           CompletableFuture.allOf(find(keys, unknown.keys()), find(values, unknown.values())));
@@ -174,6 +177,7 @@ final class SchemaCheck {
     if (ofKeys == null && ofValues == null) {
       return batches;
     }
+    requireRoom.run();
     hold.accept(bytesWaitingWith(ofKeys, ofValues));
     throw new Waiting(
         schemas

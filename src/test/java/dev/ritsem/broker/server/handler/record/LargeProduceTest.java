@@ -42,6 +42,7 @@ class LargeProduceTest {
   private final LedPartition partition = partitions.add(new TopicId(1, 1), "orders", 0);
   private final MemoryBudget memory = new MemoryBudget(20 << 20);
   private final SharedBudget<String>.Claim others = memory.transients().pin("mallory", 20 << 20);
+  private final ClosableConnection connection = new ClosableConnection();
   private final ProduceHandler handler =
       new ProduceHandler(
           new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
@@ -69,6 +70,36 @@ class LargeProduceTest {
     assertThat(produce(batch(Compression.ZSTD, 1, LARGE_BYTES))).isEqualTo(ErrorCode.NONE);
     assertThat(produce(batch(Compression.ZSTD, 2, 1))).isEqualTo(ErrorCode.NONE);
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aClosedConnectionKeepsRewrittenBatchesOnlyIfItsUserHasRoom() {
+    partition.configure(
+        LogConfig.of(Map.of("compression.type", "uncompressed"), Settings.defaults()));
+    SharedBudget<String>.Claim orphans = memory.transients().pin(MemoryBudget.NODE, 10 << 20);
+
+    assertThat(produce(batch(Compression.ZSTD, 0, 900_000))).isEqualTo(ErrorCode.NONE);
+
+    connection.close();
+    assertThat(produce(batch(Compression.NONE, 1, 900_000))).isEqualTo(ErrorCode.NONE);
+    assertThat(produce(batch(Compression.ZSTD, 2, 900_000))).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(produce(batch(Compression.NONE, 3, 1))).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+
+    orphans.release();
+    assertThat(produce(batch(Compression.ZSTD, 2, 900_000))).isEqualTo(ErrorCode.NONE);
+    assertThat(produce(batch(Compression.NONE, 3, 1))).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void aClosedConnectionKeepsErrorsOfRecordsOnlyIfItsUserHasRoom() {
+    partition.configure(LogConfig.of(Map.of("cleanup.policy", "compact"), Settings.defaults()));
+    SharedBudget<String>.Claim orphans = memory.transients().pin(MemoryBudget.NODE, 10 << 20);
+
+    connection.close();
+    assertThat(heldFor(batch(Compression.NONE, 0, 1))).isZero();
+
+    orphans.release();
+    assertThat(produce(batch(Compression.NONE, 0, 1))).isEqualTo(ErrorCode.INVALID_RECORD);
   }
 
   @Test
@@ -106,8 +137,7 @@ class LargeProduceTest {
 
   private ErrorCode produce(ByteBuffer batch) {
     ProduceResponseData response =
-        HandlerCalls.call(
-            handler, 9, request(batch), ProduceResponseData.class, new ClosableConnection());
+        HandlerCalls.call(handler, 9, request(batch), ProduceResponseData.class, connection);
     return ErrorCode.of(
         response.responses().iterator().next().partitionResponses().get(0).errorCode());
   }
@@ -132,6 +162,6 @@ class LargeProduceTest {
   }
 
   private long heldFor(ByteBuffer batch) {
-    return HandlerCalls.start(handler, 9, request(batch), new ClosableConnection()).held().get();
+    return HandlerCalls.start(handler, 9, request(batch), connection).held().get();
   }
 }

@@ -59,7 +59,8 @@ class ProduceSchemasTest {
   private final LedPartition partition = partitions.add(new TopicId(1, 1), "t", 0);
   private final Registry registry = new Registry();
   private final AskedVerifier verifier = new AskedVerifier();
-  private final Connection connection = new ClosableConnection();
+  private final ClosableConnection connection = new ClosableConnection();
+  private final MemoryBudget memory = new MemoryBudget(20 << 20);
   private final ProduceHandler handler =
       new ProduceHandler(
           new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
@@ -67,7 +68,7 @@ class ProduceSchemasTest {
           verifier,
           registry,
           Settings::defaults,
-          MemoryBudget.unlimited(),
+          memory,
           new ManualClock(SystemClock.INSTANCE.nowMs()));
 
   ProduceSchemasTest() {
@@ -185,6 +186,30 @@ class ProduceSchemasTest {
     Sent sent = send(connection, records(IntStream.range(2, 1_002).toArray()));
 
     assertThat(sent.held()).hasValueGreaterThan(200_000);
+  }
+
+  @Test
+  void batchesOfAClosedConnectionBeginToWaitOnlyIfItsUserHasRoom() {
+    demand("full");
+    Sent waiting = send(connection, idempotent(0, 1));
+    Sent read = send(connection, idempotent(1, 1));
+    Sent lookedUp = send(connection, idempotent(2, 5));
+    var orphans = memory.transients().pin("User:ada", 10 << 20);
+    connection.close();
+
+    registry.read(List.of());
+
+    assertThat(waiting.only().baseOffset()).isZero();
+    assertThat(read.error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(lookedUp.error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(send(connection, records(5)).error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(registry.readings).isEmpty();
+    assertThat(registry.questions).isEmpty();
+
+    orphans.release();
+    Sent again = send(connection, idempotent(1, 1));
+    registry.read(List.of());
+    assertThat(again.only().baseOffset()).isEqualTo(1);
   }
 
   private static SimpleRecord record(int schema) {

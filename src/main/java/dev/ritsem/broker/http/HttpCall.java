@@ -75,7 +75,7 @@ public final class HttpCall {
   }
 
   /** Does work for a stream of events, which counts as a pending request until it ends. */
-  <T> CompletionStage<T> whilePending(Supplier<CompletionStage<T>> work) {
+  public <T> CompletionStage<T> whilePending(Supplier<CompletionStage<T>> work) {
     return pending == null ? work.get() : pending.during(owner(), work);
   }
 

@@ -141,8 +141,7 @@ final class RecordStream {
         stream ->
             new RecordStream(
                     () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
-                    cluster
-                        .get()
+                    stateFor(call, cluster)
                         .thenApply(
                             state ->
                                 records.pager(
@@ -156,6 +155,16 @@ final class RecordStream {
                     searches,
                     call.owner())
                 .begin());
+  }
+
+  /** The reading keeps a search that waits for it, also after its client has left. */
+  private static CompletionStage<ClusterState> stateFor(
+      HttpCall call, Refreshed<ClusterState> cluster) {
+    try {
+      return call.whilePending(cluster::get);
+    } catch (HttpException tooMany) {
+      return CompletableFuture.failedFuture(tooMany);
+    }
   }
 
   /** A pause ends when the client leaves, or its step would never end. */

@@ -9,6 +9,7 @@ import akka.stream.UniqueKillSwitch;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.EventStream;
@@ -132,15 +133,18 @@ final class FollowRoutes {
       stream.end();
       return;
     }
+    TopicFollower follower =
+        new TopicFollower(topic, client, reader, newRecords, position, system, clock);
     UniqueKillSwitch end =
-        new TopicFollower(topic, client, reader, newRecords, position, system, clock)
+        follower
             .events()
             .viaMat(KillSwitches.single(), Keep.right())
             .to(sinkOf(stream))
             .run(system);
     stream.onClose(
         () -> {
-          streams.remove(call.owner());
+          // A step that waits for its turn, or for the quota, keeps the follower on the heap.
+          Callbacks.onComplete(follower.ended(), (done, failure) -> streams.remove(call.owner()));
           end.abort(new DisconnectException("The client has disconnected."));
         });
   }

@@ -87,6 +87,9 @@ final class TopicFollower {
   /** Completes when the client has left. */
   private final CompletableFuture<Done> left = new CompletableFuture<>();
 
+  /** The latest step, with the pause before it. */
+  private volatile CompletionStage<byte[]> latest = CompletableFuture.completedFuture(NONE);
+
   /**
    * What the client wants to see.
    *
@@ -154,15 +157,20 @@ final class TopicFollower {
             });
   }
 
+  /** Completes when the events have ended, and no step or pause keeps this object any more. */
+  CompletionStage<?> ended() {
+    return left.thenCompose(done -> latest).handle((events, failure) -> Done.getInstance());
+  }
+
   /** The events of the next step, which may be none; empty at the end of the stream. */
   private CompletionStage<Optional<byte[]>> next() {
-    if (count == topic.max()) {
+    if (count == topic.max() || left.isDone()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     Duration wait = pause;
     pause = Duration.ZERO;
-    return (wait.isZero() ? step() : Patterns.after(wait, system, this::step))
-        .thenApply(Optional::of);
+    latest = wait.isZero() ? step() : Patterns.after(wait, system, this::step);
+    return latest.thenApply(Optional::of);
   }
 
   private CompletionStage<byte[]> step() {
@@ -189,7 +197,7 @@ final class TopicFollower {
   private CompletionStage<byte[]> readEvents(
       TopicPartition partition, long offset, PeakMemory memory) {
     if (left.isDone()) {
-      // The step has waited for its turn, and no longer counts among the user's streams.
+      // The client has left while the step waited for its turn.
       return CompletableFuture.completedFuture(NONE);
     }
     return reader

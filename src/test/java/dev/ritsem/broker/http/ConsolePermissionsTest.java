@@ -77,6 +77,7 @@ class ConsolePermissionsTest {
   /** The names of what the user may see and read. */
   private final Set<String> allowed = new HashSet<>(Set.of(Resource.CLUSTER_NAME, OPEN, GROUP));
 
+  private final UserLimit pending = new UserLimit("pending requests", 1, 1);
   private final BrokerClient brokers = (broker, api, request, version) -> respond(api, request);
   private final ClusterReader reader = new ClusterReader(brokers, new BrokerId(1), Runnable::run);
 
@@ -328,6 +329,17 @@ class ConsolePermissionsTest {
     assertThat(stream.ended).as("the browser connects again, and learns why").isTrue();
   }
 
+  /** A search that waits for the cluster's state stays on the heap when its client leaves. */
+  @Test
+  void aSearchAsksForTheStateOfTheClusterOnlyAsAPendingRequest() {
+    pending.add("mallory");
+    RecordedStream stream = new RecordedStream();
+    ((HttpReply.Events) answer("/api/records/" + OPEN, true)).begin().accept(stream);
+
+    assertThat(stream.events).containsExactly("fault");
+    assertThat(stream.text).contains("pending requests");
+  }
+
   private HttpReply answer(String uri, boolean events) {
     HttpRoutes.Found found = new HttpRoutes(paths).find("GET", uri);
     RequestAccess access =
@@ -339,13 +351,14 @@ class ConsolePermissionsTest {
         .answer()
         .apply(
             new HttpCall(
-                found.values(),
-                Map.of(),
-                events
-                    ? new DefaultHttpHeaders().add("Accept", "text/event-stream")
-                    : EmptyHttpHeaders.INSTANCE,
-                access,
-                false))
+                    found.values(),
+                    Map.of(),
+                    events
+                        ? new DefaultHttpHeaders().add("Accept", "text/event-stream")
+                        : EmptyHttpHeaders.INSTANCE,
+                    access,
+                    false)
+                .countedBy(pending))
         .toCompletableFuture()
         .join();
   }

@@ -2,8 +2,12 @@ package dev.ritsem.service.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.stream.KillSwitches;
+import akka.stream.UniqueKillSwitch;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
@@ -33,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -160,23 +165,47 @@ class TopicFollowerTest {
         .withCauseInstanceOf(RetriableException.class);
   }
 
+  @Test
+  void aFollowerEndsOnlyWithTheStepThatItsClientHasLeftBehind() throws Exception {
+    TopicFollower follower = follower(/* cloudEvents= */ false, waitingTurns::add);
+    UniqueKillSwitch client =
+        follower
+            .events()
+            .viaMat(KillSwitches.single(), Keep.right())
+            .to(Sink.ignore())
+            .run(kit.system());
+    Runnable inflating = nextTurn();
+    CompletableFuture<?> ended = follower.ended().toCompletableFuture();
+
+    client.shutdown();
+    assertThatThrownBy(() -> ended.get(500, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+
+    inflating.run();
+    nextTurn().run();
+    assertThat(ended).succeedsWithin(Duration.ofSeconds(LIMIT_S));
+  }
+
   private CompletableFuture<byte[]> follow(boolean cloudEvents, Executor turns) {
+    return follower(cloudEvents, turns)
+        .events()
+        .runWith(Sink.last(), kit.system())
+        .toCompletableFuture();
+  }
+
+  private TopicFollower follower(boolean cloudEvents, Executor turns) {
     TopicReader reader = reader();
     SchemaDecoder schemas =
         SchemaDecoder.of(
             new RemoteRegistry(brokers, BROKER), Duration.ZERO, 1_000, new ManualClock(0));
     return new TopicFollower(
-            new TopicFollower.Topic(
-                TOPIC, RecordFilter.parse("needle"), schemas, cloudEvents, copies),
-            new TopicFollower.Client("ada", () -> true, bytes -> 0, turns),
-            reader,
-            new NewRecords(reader, kit.system()),
-            StreamPosition.parse("0:0"),
-            kit.system(),
-            clock)
-        .events()
-        .runWith(Sink.last(), kit.system())
-        .toCompletableFuture();
+        new TopicFollower.Topic(TOPIC, RecordFilter.parse("needle"), schemas, cloudEvents, copies),
+        new TopicFollower.Client("ada", () -> true, bytes -> 0, turns),
+        reader,
+        new NewRecords(reader, kit.system()),
+        StreamPosition.parse("0:0"),
+        kit.system(),
+        clock);
   }
 
   private TopicReader reader() {

@@ -286,8 +286,10 @@ public final class FairExecutor {
       synchronized (this) {
         isSpareBusy = false;
       }
-      if (claimSpare()) {
-        target.execute(this::runSpare);
+      if (claimSpare() && !handOn(this::runSpare)) {
+        synchronized (this) {
+          isSpareBusy = false;
+        }
       }
     }
   }
@@ -334,9 +336,22 @@ public final class FairExecutor {
           running--;
         }
       }
-      if (more) {
-        target.execute(this::runNext);
+      if (more && !handOn(this::runNext)) {
+        synchronized (this) {
+          running--;
+          deferred++;
+        }
       }
+    }
+  }
+
+  /** Returns false if the target is full or has stopped: a task that ends has nobody to tell. */
+  private boolean handOn(Runnable runner) {
+    try {
+      target.execute(runner);
+      return true;
+    } catch (RejectedExecutionException rejected) {
+      return false;
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class FairExecutorTest {
@@ -63,6 +64,31 @@ class FairExecutorTest {
   private void spend(String name, long ms) {
     nanos += ms * 1_000_000;
     done.add(name);
+  }
+
+  @Test
+  void tasksEndQuietlyAfterTheTargetHasStopped() {
+    AtomicBoolean stopped = new AtomicBoolean();
+    Executor target =
+        task -> {
+          if (stopped.get()) {
+            throw new RejectedExecutionException();
+          }
+          handedOn.add(task);
+        };
+    Executor cheap = FairExecutor.cheapFirst(target, 1, () -> nanos).of("cheap");
+    for (int i = 0; i < 30; i++) {
+      cheap.execute(() -> {});
+      runAll();
+    }
+    for (int i = 0; i < 5; i++) {
+      cheap.execute(() -> done.add("cheap"));
+    }
+
+    stopped.set(true);
+    runAll();
+
+    assertThat(done).as("a regular task and the spare one").hasSize(2);
   }
 
   private void work(String owner, long ms) {

@@ -91,7 +91,8 @@ public final class LogFlusher {
 
   /** See {@link Log#endOfFlushStep}. */
   public long endOfStep(PublishedView now, int closedSegmentsMax) {
-    int next = now.floor(closedUpTo()) + closedSegmentsMax;
+    // After a truncation all segments are forced again, but that is quick below the recovery point.
+    int next = now.floor(Math.max(closedUpTo(), recoveryPoint())) + closedSegmentsMax;
     return next < now.segments().size() - 1
         ? now.segments().get(next).baseOffset()
         : Long.MAX_VALUE;

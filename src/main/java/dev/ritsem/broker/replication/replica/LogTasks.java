@@ -77,9 +77,12 @@ final class LogTasks {
     doNext(log);
   }
 
-  /** Truncates the log after the current task. */
+  /** Truncates the log after the current task, but before a flush that waits for its turn. */
   void truncateSoon(Runnable next, Log log) {
     truncation = next;
+    if (dropAwaitingTurn()) {
+      due.add(Task.FLUSH);
+    }
     doSoon(Task.TRUNCATION, log);
   }
 
@@ -113,9 +116,9 @@ final class LogTasks {
         (nothing, fault) -> new LogOwnerCommand.TaskDone(next, fault));
   }
 
-  /** Closed segments wait for a turn, except for a single one for which appends may wait. */
+  /** Closed segments wait for a turn, except for a single one if the topic asks for flushes. */
   private static boolean flushesInTurn(Log log) {
-    return log.config().flushMessages() < Long.MAX_VALUE
+    return log.config().flushMessages() < Long.MAX_VALUE || log.config().flushMs() < Long.MAX_VALUE
         ? log.endOfFlushStep(1) < Long.MAX_VALUE
         : log.hasUnflushedClosedSegments();
   }
@@ -156,9 +159,15 @@ final class LogTasks {
   /** Drops the tasks that have not begun, also a flush that waits for its turn. */
   void forgetAll() {
     due.clear();
-    if (awaitingTurn.getAndSet(null) != null) {
+    boolean unused = dropAwaitingTurn();
+  }
+
+  private boolean dropAwaitingTurn() {
+    boolean waited = awaitingTurn.getAndSet(null) != null;
+    if (waited) {
       running = null;
     }
+    return waited;
   }
 
   /** On the blocking-I/O dispatcher. Returns the end of the task, which others may bring about. */

@@ -3,12 +3,15 @@ package dev.ritsem.broker.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.replication.role.Batches;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +67,62 @@ class FlushBacklogTest extends LogOwnerFixture {
     fillTurns();
 
     assertThat(step(flushing(AWAITED, 1))).isEqualTo(1);
+  }
+
+  @Test
+  void aFlushByTimeDoesNotWaitForATurnAfterOneRoll() {
+    fillTurns();
+
+    assertThat(step(flushing(LogConfig.defaults().with(TopicSettings.FLUSH_MS, 100L), 1))).isOne();
+  }
+
+  @Test
+  void segmentsThatWereFlushedBeforeATruncationNeedNoTurn() {
+    fillTurns();
+    ReplicaHandle partition = flushing(AWAITED, 0);
+    Log log = Objects.requireNonNull(partition.log());
+    roll(log, 40);
+    log.flush();
+    log.truncateTo(39);
+    log.appendAsLeader(Batches.leaderOnly("a").batches(), 0);
+    owner(partition).tell(new LogOwnerCommand.Maintain(LogOwnerCommand.Maintenance.FLUSH));
+    settle(partition);
+
+    assertThat(step(partition)).isEqualTo(40);
+    assertThat(log.hasUnflushedClosedSegments()).isFalse();
+  }
+
+  @Test
+  void aTruncationPassesAFlushThatWaitsForItsTurn() {
+    fillTurns();
+    directory = temporary.resolve("topic-0");
+    Log log = openLog(AWAITED);
+    roll(log, 3);
+    ReplicaHandle partition = partition(AWAITED);
+    TestProbe<LogTasks.Task> ended = actors.probe(LogTasks.Task.class);
+    actors.spawn(
+        Behaviors.<LogOwnerCommand>setup(
+            context -> {
+              LogTasks tasks = new LogTasks(partition, clock, blockingIo, context);
+              tasks.flushUnlessBusy(log);
+              tasks.truncateSoon(() -> log.truncateTo(1), log);
+              return Behaviors.receiveMessage(
+                  done -> {
+                    ended.ref().tell(((LogOwnerCommand.TaskDone) done).task());
+                    tasks.ended();
+                    tasks.doNext(log);
+                    return Behaviors.same();
+                  });
+            }),
+        "tasks",
+        ActorDispatchers.eventLoop(0));
+
+    for (LogTasks.Task expected : List.of(LogTasks.Task.TRUNCATION, LogTasks.Task.FLUSH)) {
+      Runnable task = ended.awaitAssert(() -> pool.remove());
+      task.run();
+      ended.expectMessage(expected);
+    }
+    assertThat(log.recoveryPoint()).isOne();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryArea;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.log.read.RemoteLog;
@@ -327,7 +328,9 @@ public final class TieredStorage {
         one.stop();
         if (!one.isBusy()) {
           all.remove();
-          delete(new Deleted(one.name(), one.tieredEpoch(), one.partition().remoteCharge()));
+          delete(
+              new Deleted(one.name(), one.tieredEpoch(), one.partition().remoteCharge()),
+              /* failures= */ 0);
         }
       }
     }
@@ -339,8 +342,10 @@ public final class TieredStorage {
 
   /**
    * Deletes the next slice of segments. Those that are left stay charged. On the timer's thread.
+   *
+   * @param failures of the attempts just before
    */
-  private void delete(Deleted partition) {
+  private void delete(Deleted partition, int failures) {
     if (parts.metadata() instanceof SegmentHistory history) {
       int left = history.segmentCount(partition.name());
       if (left == 0) {
@@ -349,7 +354,10 @@ public final class TieredStorage {
       }
       partition.charge().accept(left);
     }
-    threads.expirations().of(partition.name().topic()).execute(() -> deleteSlice(partition));
+    threads
+        .expirations()
+        .of(partition.name().topic())
+        .execute(() -> deleteSlice(partition, failures));
   }
 
   /**
@@ -357,28 +365,32 @@ public final class TieredStorage {
    * metadata.
    */
   // A plugin may throw anything.
-  private void deleteSlice(Deleted partition) {
+  private void deleteSlice(Deleted partition, int failures) {
     try {
       boolean hasMore =
           transfer.deleteSlice(
               transfer.mark(
                   TieredPartition.known(
                       parts.metadata(), partition.name(), partition.tieredEpoch())));
-      threads.onTimer(hasMore ? () -> delete(partition) : () -> forget(partition));
+      threads.onTimer(hasMore ? () -> delete(partition, 0) : () -> forget(partition));
     } catch (Exception | LinkageError e) {
-      logger.warn(
-          "{}: the remote segments of the deleted topic will be deleted later: {}",
-          partition.name().topicPartition(),
-          e.toString());
+      if (failures == 0) {
+        logger.warn(
+            "{}: the remote segments of the deleted topic will be deleted later: {}",
+            partition.name().topicPartition(),
+            e.toString());
+      }
       if (parts.metadata() instanceof SegmentHistory) {
         threads.onTimer(() -> forget(partition));
       } else {
+        long intervalMs = setting(TierSettings.TASK_INTERVAL_MS);
+        Backoff pauses = new Backoff(intervalMs, DELETED_AFTER_INTERVALS * intervalMs, null);
         var unused =
             threads
                 .timer()
                 .schedule(
-                    () -> delete(partition),
-                    setting(TierSettings.TASK_INTERVAL_MS),
+                    () -> delete(partition, failures + 1),
+                    pauses.pauseMs(failures + 1),
                     TimeUnit.MILLISECONDS);
       }
     }

@@ -27,9 +27,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.RunnableScheduledFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,22 +73,25 @@ class TierQueuesTest extends TieredPartitionInMemory {
 
   private final List<LeaderOfLog> replicas = new ArrayList<>();
   private final List<Log> logs = new ArrayList<>();
-  private final TieredStorage storage =
-      TieredStorageOnExecutors.of(
-          new TieredStorage.Parts(
-              new BrokerId(1),
-              answering(Replicas.class, replicas),
-              new ImagePublisher(),
-              answering(Controller.class, List.of()),
-              deletingSlowly(),
-              remote.metadata,
-              () -> settings,
-              ClockAndRandomness.of(clock, Seeds.random(2))),
-          byHand,
-          tasks::add,
-          BlockingWaits.BLOCKING);
+  private TieredStorage storage = storageWith(remote.metadata);
 
   @TempDir Path directory;
+
+  private TieredStorage storageWith(RemoteLogMetadataManager metadata) {
+    return TieredStorageOnExecutors.of(
+        new TieredStorage.Parts(
+            new BrokerId(1),
+            answering(Replicas.class, replicas),
+            new ImagePublisher(),
+            answering(Controller.class, List.of()),
+            deletingSlowly(),
+            metadata,
+            () -> settings,
+            ClockAndRandomness.of(clock, Seeds.random(2))),
+        byHand,
+        tasks::add,
+        BlockingWaits.BLOCKING);
+  }
 
   private RemoteStorageManager deletingSlowly() {
     return (RemoteStorageManager)
@@ -152,6 +159,45 @@ class TierQueuesTest extends TieredPartitionInMemory {
     runTasks();
     assertThat(remote.stored()).isEmpty();
     assertThat(leader.chargedSegments).isZero();
+  }
+
+  @Test
+  void aDeletionThatAPluginRefusesIsRepeatedEverMoreRarely() {
+    AtomicBoolean isDown = new AtomicBoolean();
+    checks.clear();
+    storage =
+        storageWith(
+            (RemoteLogMetadataManager)
+                Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {RemoteLogMetadataManager.class},
+                    (proxy, method, arguments) -> {
+                      if (isDown.get() && method.getName().equals("listRemoteLogSegments")) {
+                        throw new RemoteStorageException("down");
+                      }
+                      return method.invoke(remote.metadata, arguments);
+                    }));
+    storage.start();
+    uploaded("orders");
+    isDown.set(true);
+    replicas.clear();
+    byHand.getQueue().clear();
+    check();
+
+    List<Long> pauses = new ArrayList<>();
+    for (int i = 0; i < 7; i++) {
+      runTasks();
+      byHand.purge();
+      RunnableScheduledFuture<?> retry = (RunnableScheduledFuture<?>) byHand.getQueue().element();
+      pauses.add(Math.round(retry.getDelay(TimeUnit.SECONDS) / 30.0));
+      byHand.remove(retry);
+      retry.run();
+    }
+
+    assertThat(pauses).as("in task intervals").containsExactly(1L, 2L, 4L, 8L, 16L, 20L, 20L);
+    isDown.set(false);
+    runTasks();
+    assertThat(remote.stored()).isEmpty();
   }
 
   @Test

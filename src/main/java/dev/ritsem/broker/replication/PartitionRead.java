@@ -66,10 +66,7 @@ public record PartitionRead(
     // Without room, not even the first batch is looked at: it may not be in the page cache.
     long upTo =
         request.maxBytes() > 0 || request.atLeastOneBatch() ? readableEnd : request.offset();
-    LogRead read =
-        divergence == null
-            ? log.read(request.offset(), request.maxBytes(), request.atLeastOneBatch(), upTo)
-            : LogRead.empty(request.offset());
+    LogRead read = divergence == null ? read(log, request, upTo) : LogRead.empty(request.offset());
     return new PartitionRead(
         read,
         log.highWatermark(),
@@ -77,6 +74,12 @@ public record PartitionRead(
         log.logStartOffset(),
         readableEnd,
         divergence);
+  }
+
+  private static LogRead read(LogView log, Request request, long upTo) {
+    return request.readCommitted()
+        ? log.readCommitted(request.offset(), request.maxBytes(), request.atLeastOneBatch(), upTo)
+        : log.read(request.offset(), request.maxBytes(), request.atLeastOneBatch(), upTo);
   }
 
   private static @Nullable OffsetAndEpoch divergence(LogView log, Request request) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the aborted transactions of parts. Their markers can be thousands of segments later, so
- * a search goes in steps, one for each fetch. Thread-safe; blocks.
+ * a search goes in steps, which fetches start while they wait. Thread-safe; blocks.
  */
 final class AbortedSearches {
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

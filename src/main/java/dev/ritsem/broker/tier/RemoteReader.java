@@ -194,6 +194,18 @@ final class RemoteReader {
             });
   }
 
+  /** Whether the search for the aborted transactions of the part with an offset has not ended. */
+  boolean isSearching(RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset) {
+    RemoteBatches part = cache.find(id(segment), offset);
+    return part != null
+        && (part.search() != null || underWay.containsKey(new Wanted(id(segment), part.position())))
+        && part.aborted().isOutdated(segments);
+  }
+
+  long nanoTime() {
+    return downloads.clock().nanoTime();
+  }
+
   /** Counts a search by time that took too long. */
   void searchWasLate() {
     metrics.count(Event.LATE_SEARCHES);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -235,6 +236,13 @@ final class TieredLog implements RemoteLog {
 
   @Override
   public CompletionStage<Void> fetch(long offset, int maxBytes) {
+    int waitMs = waitMsMax.getAsInt();
+    long untilNanos = reader.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+    return reader.awaitAtMost(fetchUntil(offset, untilNanos), waitMs);
+  }
+
+  /** A search for aborted transactions takes further steps while the request waits. */
+  private CompletableFuture<Void> fetchUntil(long offset, long untilNanos) {
     RemoteSegments known = segments;
     RemoteLogSegmentMetadata segment = known == null ? null : known.find(offset).orElse(null);
     if (known == null || segment == null) {
@@ -251,7 +259,20 @@ final class TieredLog implements RemoteLog {
                   failure == null ? null : new Failure(offset, CompletionCause.of(failure));
               return (Void) null;
             });
-    return reader.awaitAtMost(ended, waitMsMax.getAsInt());
+    return ended.thenCompose(
+        done ->
+            isSearchingAborted(offset) && reader.nanoTime() - untilNanos < 0
+                ? fetchUntil(offset, untilNanos)
+                : ended);
+  }
+
+  @Override
+  public boolean isSearchingAborted(long offset) {
+    RemoteSegments known = segments;
+    Failure failure = lastFailure;
+    return known != null
+        && (failure == null || failure.offset() != offset)
+        && known.find(offset).filter(one -> reader.isSearching(known, one, offset)).isPresent();
   }
 
   @Override

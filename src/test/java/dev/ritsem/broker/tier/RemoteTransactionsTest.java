@@ -12,6 +12,9 @@ import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.producer.ProducerState;
+import dev.ritsem.broker.log.read.LogRead;
+import dev.ritsem.broker.replication.PartitionRead;
+import dev.ritsem.broker.replication.Role;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.ControlRecordType;
 import java.nio.ByteBuffer;
@@ -205,16 +208,7 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
   void theSearchForADistantMarkerGoesInSteps(boolean isEvicted, @TempDir Path directory)
       throws Exception {
     int between = 20;
-    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
-    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
-    for (int other = 100; other < 100 + between; other++) {
-      log.appendAsLeader(TestBatches.transactional(other, 0, 0, clock.nowMs(), 1), 0);
-      log.appendAsLeader(TestBatches.marker(other, ControlRecordType.ABORT, clock.nowMs()), 0);
-      log.roll();
-    }
-    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, clock.nowMs()), 0);
-    log.roll();
-    append(log, 1, 0);
+    Log log = withDistantMarker(directory, between);
     RemoteBatchCache cache = new RemoteBatchCache(1 << 20);
     work(lead(log, 1, newReader(cache)));
     assertThat(log.applyRetention()).isEqualTo(between + 1);
@@ -236,6 +230,69 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
         .extracting(AbortedTransaction::producerId)
         .containsExactly(100L, PRODUCER);
     log.abandon();
+  }
+
+  @Test
+  void aFetchSearchesWhileItsWaitLastsAndIsEmptyUntilTheEnd(@TempDir Path directory)
+      throws Exception {
+    Log log = withDistantMarker(directory, 5);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(6);
+    remote.segments().forEach(indexes::forget);
+    remote.delayIndexes(clock, 250);
+    long before = clock.nowMs();
+
+    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+
+    assertThat(clock.nowMs() - before).isEqualTo(1_000);
+    assertThat(hasRecords(log, /* readCommitted= */ true)).isFalse();
+    assertThat(hasRecords(log, /* readCommitted= */ false)).isTrue();
+
+    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+
+    assertThat(hasRecords(log, /* readCommitted= */ true)).isTrue();
+    assertThat(log.view().abortedTransactions(0, 3)).hasSize(2);
+    log.abandon();
+  }
+
+  @Test
+  void aPausedSearchThatFailsIsAnError(@TempDir Path directory) throws Exception {
+    Log log = withDistantMarker(directory, 5);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(6);
+    remote.segments().forEach(indexes::forget);
+    remote.delayIndexes(clock, 1_000);
+    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+    remote.lose(remote.segments().get(1));
+
+    assertThatThrownBy(() -> abortedAtTheStart(log)).isInstanceOf(WireException.class);
+    assertThat(hasRecords(log, /* readCommitted= */ true)).isTrue();
+    log.abandon();
+  }
+
+  private static boolean hasRecords(Log log, boolean readCommitted) {
+    LogRead read =
+        PartitionRead.of(
+                new LeaderOfLog(log, Role.LEADER).view(),
+                new PartitionRead.Request(0, -1, -1, 1_000, true, readCommitted, false))
+            .log();
+    boolean hasRecords = !read.isEmpty();
+    read.records().release();
+    return hasRecords;
+  }
+
+  private Log withDistantMarker(Path directory, int between) {
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
+    for (int other = 100; other < 100 + between; other++) {
+      log.appendAsLeader(TestBatches.transactional(other, 0, 0, clock.nowMs(), 1), 0);
+      log.appendAsLeader(TestBatches.marker(other, ControlRecordType.ABORT, clock.nowMs()), 0);
+      log.roll();
+    }
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, clock.nowMs()), 0);
+    log.roll();
+    append(log, 1, 0);
+    return log;
   }
 
   private static void evictAll(RemoteBatchCache cache) throws Exception {

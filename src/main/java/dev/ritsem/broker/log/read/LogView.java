@@ -114,6 +114,20 @@ public interface LogView {
   void readAhead(long offset, int maxBytes);
 
   /**
+   * Like {@link #read}, for readers of committed data: empty while the aborted transactions of
+   * remote records are searched.
+   */
+  default LogRead readCommitted(
+      long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset) {
+    LogRead read = read(offset, maxBytes, atLeastOneBatch, upToOffset);
+    if (offset < localLogStartOffset() && remote().isSearchingAborted(offset)) {
+      read.records().release();
+      return LogRead.empty(offset);
+    }
+    return read;
+  }
+
+  /**
    * The aborted transactions that overlap the range, for readers of committed data.
    *
    * @param fromOffset the fetch offset

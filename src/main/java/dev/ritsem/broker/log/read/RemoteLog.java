@@ -66,6 +66,11 @@ public interface RemoteLog {
    */
   List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset, long localOffset);
 
+  /** Whether {@link #abortedTransactions} from an offset are not known yet, but will be. */
+  default boolean isSearchingAborted(long offset) {
+    return false;
+  }
+
   /**
    * Finds the first record that is not older than the timestamp.
    *

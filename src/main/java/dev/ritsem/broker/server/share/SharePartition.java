@@ -388,7 +388,9 @@ public final class SharePartition {
         // In front of a corrupt batch, another turn would get no further either.
         return next == first ? nothing(end) : unfinished();
       }
-      LogRead read = log.read(next, Math.min(maxBytes, READ_BYTES_MAX), true, end);
+      int bytes = Math.min(maxBytes, READ_BYTES_MAX);
+      LogRead read =
+          committed ? log.readCommitted(next, bytes, true, end) : log.read(next, bytes, true, end);
       if (read.isEmpty() || read.records().sizeInBytes() < Math.min(minBytes, READ_BYTES_MAX / 2)) {
         read.records().release();
         return nothing(end);

@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TransactionEnd;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.VerificationGuard;
@@ -44,11 +45,17 @@ final class AppendQueue {
   /** Maximum number of batches that wait for the replicas. */
   static final int IN_FLIGHT_MAX = 100;
 
+  /** Each batch takes trips through the event loop, and all that is behind it waits for them. */
+  static final int SEPARATE_WRITES_MAX = 32;
+
   private static final int ROOM_FOR_HEADER_BYTES = 512;
 
   private final Compression codec;
   private final ObjLongConsumer<String> charge;
   private final Deque<Item> waiting = new ArrayDeque<>();
+
+  /** By account, the waiting writes that cannot share a batch with ordinary ones. */
+  private final Limiter<String> separateWrites = new Limiter<>();
 
   private long waitingBytes;
   private long inFlightBytes;
@@ -140,9 +147,36 @@ final class AppendQueue {
   record Settled(Batch batch, AppendOutcome outcome, ErrorCode error) {}
 
   void offer(PendingWrite write) {
-    waiting.add(new Item(write, null));
-    waitingBytes += write.sizeInBytes();
+    Item item = new Item(write, null);
+    waiting.add(item);
+    countWaiting(item, 1);
     charge.accept(write.account(), write.sizeInBytes());
+  }
+
+  /**
+   * @param change 1 if the item begins to wait, -1 if it no longer does
+   */
+  private void countWaiting(Item item, int change) {
+    PendingWrite write = item.write();
+    if (write == null) {
+      waitingMarkers += change;
+      return;
+    }
+    waitingBytes += (long) change * write.sizeInBytes();
+    if (write.isTransactional() || write.isRefused()) {
+      separateWrites.acquire(write.account(), change);
+    }
+  }
+
+  private Item takeOldest() {
+    Item oldest = waiting.remove();
+    countWaiting(oldest, -1);
+    return oldest;
+  }
+
+  /** Whether the account should add no writes until some of its own have been appended. */
+  boolean isCrowdedBy(String account) {
+    return separateWrites.heldBy(account) >= SEPARATE_WRITES_MAX;
   }
 
   private void release(Item item) {
@@ -153,8 +187,9 @@ final class AppendQueue {
   }
 
   void offer(Marker marker) {
-    waiting.add(new Item(null, marker));
-    waitingMarkers++;
+    Item item = new Item(null, marker);
+    waiting.add(item);
+    countWaiting(item, 1);
   }
 
   /** Number of waiting markers, without those in flight. */
@@ -209,7 +244,7 @@ final class AppendQueue {
   private Batch writes(Item first, int batchBytesMax, long nowMs) {
     PendingWrite oldest = first.write();
     if (oldest != null && oldest.isRefused()) {
-      return new Batch(++lastNumber, List.of(waiting.remove()), null, oldest.refusal());
+      return new Batch(++lastNumber, List.of(takeOldest()), null, oldest.refusal());
     }
     List<Item> items = new ArrayList<>();
     long bytes = ROOM_FOR_HEADER_BYTES;
@@ -220,8 +255,7 @@ final class AppendQueue {
         break;
       }
       bytes += more;
-      items.add(waiting.remove());
-      waitingBytes -= write == null ? 0 : write.sizeInBytes();
+      items.add(takeOldest());
     }
     try {
       return new Batch(++lastNumber, items, build(items, batchBytesMax, nowMs), ErrorCode.NONE);
@@ -282,10 +316,9 @@ final class AppendQueue {
   }
 
   private Batch marker(TransactionEnd end, long nowMs) {
-    waitingMarkers--;
     return new Batch(
         ++lastNumber,
-        List.of(waiting.remove()),
+        List.of(takeOldest()),
         AppendRequest.ending(end, nowMs, 0, AppendRequest.ANY_EPOCH).batches(),
         ErrorCode.NONE);
   }
@@ -339,11 +372,8 @@ final class AppendQueue {
     Predicate<Item> isVoid =
         item -> item.write() != null && entityIds.contains(item.write().entityId());
     waiting.stream().filter(isVoid).forEach(this::release);
+    waiting.stream().filter(isVoid).forEach(item -> countWaiting(item, -1));
     waiting.removeIf(isVoid);
-    waitingBytes =
-        waiting.stream()
-            .mapToLong(item -> item.write() == null ? 0 : item.write().sizeInBytes())
-            .sum();
   }
 
   /** Puts the newest batch back, because the reason of its refusal no longer holds. */
@@ -356,8 +386,7 @@ final class AppendQueue {
     for (int i = batch.items().size() - 1; i >= 0; i--) {
       Item item = batch.items().get(i);
       waiting.addFirst(item);
-      waitingBytes += item.write() == null ? 0 : item.write().sizeInBytes();
-      waitingMarkers += item.marker() == null ? 0 : 1;
+      countWaiting(item, 1);
     }
   }
 

@@ -7,13 +7,18 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one account's slow work from holding up an event loop. Work runs at once, until the
@@ -50,6 +55,8 @@ final class CoordinatorTurns {
   /** By account. */
   private final Map<String, Line> lines = new HashMap<>();
 
+  private final Set<String> paused = new HashSet<>();
+
   private int waitingCount;
   private long spentNanos;
 
@@ -59,10 +66,11 @@ final class CoordinatorTurns {
   record Work(Runnable action, Runnable ifStopped) {}
 
   /**
-   * @param turn completes when it is this line's turn, which must then be released
+   * @param turn completes when it is this line's turn, which must then be released; null if it asks
+   *     for none, because the account is paused
    * @param entities the first one is next
    */
-  private record Line(CompletionStage<Void> turn, Map<Object, EntityWork> entities) {}
+  private record Line(@Nullable CompletionStage<Void> turn, Map<Object, EntityWork> entities) {}
 
   /** What waits for one entity, at least one piece. The responses go first. */
   private record EntityWork(Deque<Work> responses, Deque<Work> others) {
@@ -134,8 +142,26 @@ final class CoordinatorTurns {
     }
   }
 
+  /** Lets all further work of the account in this partition wait, in its order. */
+  void pause(String account) {
+    paused.add(account);
+  }
+
+  /** Ends the pauses that are no longer needed. */
+  void resumeUnless(Predicate<String> staysPaused) {
+    for (String account : List.copyOf(paused)) {
+      if (!staysPaused.test(account)) {
+        paused.remove(account);
+        Line line = lines.get(account);
+        if (line != null && line.turn() == null) {
+          lines.put(account, queue(account, line.entities()));
+        }
+      }
+    }
+  }
+
   private boolean mustQueue(String account) {
-    return lines.containsKey(account) || loopTurns.heldBy(account) > 0;
+    return lines.containsKey(account) || paused.contains(account) || loopTurns.heldBy(account) > 0;
   }
 
   private EntityWork waitingFor(String account, Object entity) {
@@ -160,14 +186,16 @@ final class CoordinatorTurns {
   void next(String account) {
     Map<Object, EntityWork> entities = Objects.requireNonNull(lines.get(account)).entities();
     long nanos = 0;
-    while (!entities.isEmpty() && nanos < TURN.toNanos()) {
+    while (!entities.isEmpty() && nanos < TURN.toNanos() && !paused.contains(account)) {
       nanos += run(takeNext(entities));
     }
-    if (nanos < TURN.toNanos()) {
-      lines.remove(account);
-    } else {
+    if (nanos >= TURN.toNanos()) {
       // Even with nothing left: what arrives next must not run right after this turn.
       lines.put(account, queue(account, entities));
+    } else if (entities.isEmpty()) {
+      lines.remove(account);
+    } else {
+      lines.put(account, new Line(null, entities));
     }
     endTurn(account, nanos);
   }
@@ -188,7 +216,10 @@ final class CoordinatorTurns {
     waitingCount = 0;
     left.forEach(
         (account, line) -> {
-          Callbacks.onSuccess(line.turn(), () -> loopTurns.release(account, 1));
+          CompletionStage<Void> turn = line.turn();
+          if (turn != null) {
+            Callbacks.onSuccess(turn, () -> loopTurns.release(account, 1));
+          }
           for (EntityWork waiting : line.entities().values()) {
             waiting.responses().forEach(work -> work.ifStopped().run());
             waiting.others().forEach(work -> work.ifStopped().run());

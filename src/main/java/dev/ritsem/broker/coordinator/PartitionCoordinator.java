@@ -511,6 +511,9 @@ final class PartitionCoordinator<
     @Override
     public void offer(PendingWrite write) {
       appends.offer(write);
+      if (appends.isCrowdedBy(write.account())) {
+        turns.pause(write.account());
+      }
       appendSoon();
     }
 
@@ -562,6 +565,7 @@ final class PartitionCoordinator<
     if (batch != null && batch.batches() != null) {
       append(batch, batch.batches());
     }
+    turns.resumeUnless(appends::isCrowdedBy);
     return proceed();
   }
 

@@ -100,6 +100,27 @@ class AppendQueueTest {
   }
 
   @Test
+  void anAccountCrowdsTheQueueOnlyWhileItsSeparateWritesWait() {
+    for (int i = 1; i <= AppendQueue.SEPARATE_WRITES_MAX; i++) {
+      assertThat(queue.isCrowdedBy("user")).isFalse();
+      queue.offer(transactional("a", i, i));
+      queue.offer(write("b", i, 10));
+    }
+    assertThat(queue.isCrowdedBy("user")).isTrue();
+    assertThat(queue.isCrowdedBy("other")).isFalse();
+
+    next();
+    assertThat(queue.isCrowdedBy("user")).isFalse();
+    queue.retry(last);
+    assertThat(queue.isCrowdedBy("user")).isTrue();
+
+    next();
+    queue.offer(transactional("c", 1, 1));
+    settle(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(queue.isCrowdedBy("user")).as("void writes do not count").isFalse();
+  }
+
+  @Test
   void aRepeatedBatchIsFirstAndUnchanged() {
     queue.offer(write("a", 1, 10));
     queue.offer(write("b", 1, 10));

@@ -587,6 +587,32 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void theTransactionsOfOneAccountWaitTheirTurnInsteadOfFillingTheAppendQueue() {
+    serve(1);
+    partition.hold();
+    List<AwaitedReply<Long>> commits =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> tellAs("greedy", ENTITY, Action.ADD_IN_OWN_TRANSACTION, 1 + i % 2))
+            .toList();
+    Patience.await("the log is busy", () -> partition.unansweredAppends() > 0);
+    CompletableFuture<Long> logEnd = new CompletableFuture<>();
+    tellAs("modest", otherEntity(), Action.ADD, 1);
+    broker.runtime.tell(
+        new Counters.Request(
+            otherEntity(),
+            Action.READ,
+            0,
+            Counters.onResponse(() -> logEnd.complete(partition.logEnd()))));
+    assertThat(tellAs("modest", entityId("third"), Action.READ, 0).await()).isEqualTo("0");
+
+    partition.commit();
+
+    assertThat(logEnd.join()).isLessThan(200);
+    assertThat(commits).extracting(AwaitedReply::await).containsOnly("0");
+    assertThat(partition.logEnd()).isEqualTo(1_001);
+  }
+
+  @Test
   void oneAccountCannotTakeAllPlacesInTheQueue() {
     serve(1);
     CompletableFuture<Void> busy = new CompletableFuture<>();

@@ -49,6 +49,36 @@ class CoordinatorTurnsTest {
   }
 
   @Test
+  void theWorkOfAPausedAccountWaitsInOrderWithoutTakingTurns() {
+    partition.turns.pause("eve");
+    List.of(1, 2).forEach(number -> partition.offer("eve", "quick", number));
+    partition.offer("ada", "other", 1);
+    partition.turns.resumeUnless("eve"::equals);
+    runLoop();
+    assertThat(done).containsExactly("other1");
+    assertThat(loopTurns.total()).isZero();
+
+    partition.turns.resumeUnless(account -> false);
+    partition.offer("eve", "quick", 3);
+    runLoop();
+
+    assertThat(done).containsExactly("other1", "quick1", "quick2", "quick3");
+    assertThat(loopTurns.total()).isZero();
+  }
+
+  @Test
+  void pausedWorkIsAbandonedWhenTheCoordinatorStops() {
+    partition.turns.pause("eve");
+    partition.offer("eve", "quick", 1);
+    runLoop();
+
+    partition.stop();
+
+    assertThat(abandoned).containsExactly("quick1");
+    assertThat(loopTurns.total()).isZero();
+  }
+
+  @Test
   void withdrawnWorkFreesItsPlaceAndDoesNotRun() {
     List.of(1, 2).forEach(number -> partition.offer("eve", "slow", number));
     Work late = new Work(() -> done.add("late"), () -> {});

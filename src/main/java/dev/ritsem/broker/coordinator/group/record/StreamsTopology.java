@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The topology of a Kafka Streams application as its clients send it. Immutable; the same topics in
@@ -70,11 +69,12 @@ public record StreamsTopology(int epoch, List<Subtopology> subtopologies) {
    *
    * @param partitions 0 if the broker decides; always 0 for changelog topics
    * @param replicationFactor 0 for the broker's default
+   * @param configs must not be changed later; not copied, because each resolution repeats them
    */
   public record InternalTopic(
       String name, int partitions, short replicationFactor, SortedMap<String, String> configs) {
     public InternalTopic {
-      configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
+      configs = Collections.unmodifiableSortedMap(configs);
     }
   }
 

@@ -92,6 +92,11 @@ final class StreamsEndpoints {
     return epoch;
   }
 
+  /** What a result of {@link #update} keeps in the heap besides the group's state. */
+  long inputBytes() {
+    return isTooLarge ? 0 : inputBytes;
+  }
+
   /**
    * Follows the members. Returns what lists the endpoints of this moment; until then it shares
    * everything with the group. The list is an immutable view, which computes each element when it

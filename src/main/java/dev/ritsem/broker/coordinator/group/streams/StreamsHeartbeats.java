@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator.group.streams;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.ClientNames;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class StreamsHeartbeats {
   /** How often a member reports its positions at least while tasks wait for its restoration. */
   private static final int WARMUP_REPORT_MS = 5_000;
+
+  /** A missing topic shares its name and its configs with the topology. */
+  private static final long MISSING_TOPIC_BYTES = 40;
 
   private final StreamsGroupCore core;
   private final int maxSize;
@@ -85,7 +89,7 @@ final class StreamsHeartbeats {
     core.update(changed, nowMs, output);
     core.reconcile(memberId, heartbeat.ownedTasks(), heartbeat.joins(), nowMs, output);
     core.timers().restartSession(core.require(memberId), output);
-    var served = endpoints.update(core);
+    var listing = endpoints.update(core);
 
     StreamsMember member = core.require(memberId);
     AssignedTasks has = member.current().assigned();
@@ -101,7 +105,13 @@ final class StreamsHeartbeats {
     int intervalMs = heartbeatIntervalMs(nowMs);
     List<StreamsStatus> status = status(member, nowMs);
     int endpointEpoch = endpoints.epoch();
-    // Thousands of responses may wait for one write.
+    var served = endpointEpoch == heartbeat.endpointEpoch() ? null : listing;
+    // Thousands of responses may wait for one write, each with another resolution of the topology.
+    long heldBytes =
+        missing.size() * MISSING_TOPIC_BYTES
+            + HeapSize.of(status)
+            + (served == null ? 0 : endpoints.inputBytes());
+    heartbeat.reply().hold(heldBytes);
     output.answer(
         heartbeat.reply().lazily(),
         () ->
@@ -114,7 +124,7 @@ final class StreamsHeartbeats {
                 offsetIntervalMs,
                 lagMax,
                 endpointEpoch,
-                endpointEpoch == heartbeat.endpointEpoch() ? null : served.get(),
+                served == null ? null : served.get(),
                 missing));
   }
 

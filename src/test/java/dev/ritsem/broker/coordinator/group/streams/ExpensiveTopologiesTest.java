@@ -14,6 +14,7 @@ import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.Endpoint;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent.StreamsGroupCurrentMemberAssignment;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
+import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.streams.StreamsGroupDriver.Beat;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -239,9 +241,66 @@ class ExpensiveTopologiesTest {
         .containsExactly(first);
   }
 
+  @Test
+  void missingTopicsShareTheirConfigsWithTheTopology() {
+    StreamsTopology topology = changelogs(1);
+    InternalTopic changelog = topology.subtopologies().get(0).changelogTopics().get(0);
+
+    var missing = ResolvedTopology.of(topology, topic -> topic.equals("in") ? 1 : 0).missing();
+
+    assertThat(missing.get(0).configs()).isSameAs(changelog.configs());
+  }
+
+  @Test
+  void aWaitingHeartbeatPaysForTheMissingTopics() {
+    group.topic("in", 1);
+    group.log.holdAppends();
+    LazyBeat reply = new LazyBeat();
+
+    group.log.tell(Beat.join("m", "p").running(changelogs(1_000)).request(reply));
+
+    assertThat(reply.heldBytes).isGreaterThan(30_000);
+  }
+
+  @Test
+  void aWaitingHeartbeatPaysForTheInputsOnlyIfItGetsEndpoints() {
+    group.topic("in", 1);
+    group.log.holdAppends();
+    LazyBeat outdated = new LazyBeat();
+    LazyBeat current = new LazyBeat();
+    Endpoint endpoint = new Endpoint("host", 1);
+    Beat join = Beat.join("m", "p").running(reading("0", 1));
+
+    group.log.tell(join.querying(endpoint, -1).request(outdated));
+    group.log.releaseAppends();
+    int epoch = outdated.later.response().get().endpointEpoch();
+    group.log.tell(Beat.of("m", 1).querying(endpoint, epoch).request(current));
+
+    assertThat(current.later.response().get().endpoints()).isNull();
+    assertThat(outdated.heldBytes).isGreaterThan(current.heldBytes);
+  }
+
+  private static StreamsTopology changelogs(int count) {
+    List<InternalTopic> topics =
+        IntStream.range(0, count)
+            .mapToObj(i -> new InternalTopic("c" + i, 0, (short) 0, new TreeMap<>()))
+            .toList();
+    return new StreamsTopology(
+        0,
+        List.of(
+            new Subtopology(
+                "0", List.of("in"), List.of(), topics, List.of(), List.of(), List.of())));
+  }
+
   /** Takes only a response that is not built yet. */
   private static final class LazyBeat implements ResponseCallback<StreamsHeartbeatResult> {
     final Answer<Supplier<StreamsHeartbeatResult>> later = new Answer<>();
+    long heldBytes;
+
+    @Override
+    public void hold(long bytes) {
+      heldBytes += bytes;
+    }
 
     @Override
     public ResponseCallback<Supplier<StreamsHeartbeatResult>> lazily() {

@@ -1,5 +1,6 @@
 package dev.ritsem.service.rest;
 
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpCall;
@@ -7,7 +8,6 @@ import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.UserMemory;
-import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.client.internal.diagnostics.KeyReader;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.wire.calls.KeyPage;
@@ -34,10 +34,11 @@ record KeyReadRoute(
     UserTopics topics,
     UserQuotas quotas,
     UserMemory pending,
-    TopicReader turns,
+    Limiter<String> turns,
     Executor threads,
     UserThreads decoders) {
   private static final int RECORDS_MAX = 1_000;
+  private static final int PAGES_OF_USER_MAX = 4;
 
   /** The response of the leader, its records, and their JSON, which is copied once. */
   static final long READING_BYTES = 4L * KeyPageReply.PAGE_BYTES;
@@ -62,8 +63,8 @@ record KeyReadRoute(
         new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()), node.clock());
     Supplier<CompletionStage<KeyPage>> page =
         () ->
-            node.retries()
-                .run("Reading the key", () -> reader.read(topics.existing(read.topic()), read))
+            reader
+                .read(topics.existing(read.topic()), read)
                 .thenApply(
                     found -> {
                       int unused = quotas.read(call.access(), reply.storedBytes(found));
@@ -75,27 +76,36 @@ record KeyReadRoute(
         claim ->
             quotas
                 .mayRead(call.access())
-                .thenCompose(may -> inTurn(call.owner(), claim, page, reply)));
+                .thenCompose(may -> withRetries(call.owner(), claim, page, reply)));
+  }
+
+  /** Each attempt takes a turn, so that a partition without a leader delays no other reads. */
+  CompletionStage<HttpReply> withRetries(
+      String user,
+      SharedBudget<String>.Claim claim,
+      Supplier<CompletionStage<KeyPage>> read,
+      KeyPageReply reply) {
+    return node.retries().run("Reading the key", () -> inTurn(user, claim, read, reply));
   }
 
   /**
    * Reads a page and writes it. A record with many headers takes many times the size of a page,
    * which shows only when it is parsed, so a user has few pages at a time.
    */
-  CompletionStage<HttpReply> inTurn(
+  private CompletionStage<HttpReply> inTurn(
       String user,
       SharedBudget<String>.Claim claim,
       Supplier<CompletionStage<KeyPage>> read,
       KeyPageReply reply) {
-    return turns.inTurn(
-        user,
-        memory ->
-            read.get()
-                .thenCompose(
-                    page -> {
-                      claim.add(Math.max(0, reply.storedBytes(page) - KeyPageReply.PAGE_BYTES));
-                      return reply.of(page, decoders.of(user));
-                    }));
+    return turns
+        .acquireWhenFree(user, PAGES_OF_USER_MAX, threads)
+        .thenCompose(acquired -> read.get())
+        .thenCompose(
+            page -> {
+              claim.add(Math.max(0, reply.storedBytes(page) - KeyPageReply.PAGE_BYTES));
+              return reply.of(page, decoders.of(user));
+            })
+        .whenComplete((done, failure) -> turns.release(user, 1));
   }
 
   private KeyRead request(HttpCall call) {

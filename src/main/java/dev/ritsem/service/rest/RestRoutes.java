@@ -3,6 +3,7 @@ package dev.ritsem.service.rest;
 import akka.Done;
 import akka.stream.Materializer;
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.BodySchemas;
@@ -106,7 +107,8 @@ final class RestRoutes {
         new KeyAppendRoute(
             produce, new NodeConnector(keyLeaders, node.nodeId(), node.clock()), node.system());
     this.readKey =
-        new KeyReadRoute(node, keyLeaders, topics, quotas, memory, reader, threads, decoders);
+        new KeyReadRoute(
+            node, keyLeaders, topics, quotas, memory, new Limiter<>(), threads, decoders);
   }
 
   LocalConsumers consumers() {

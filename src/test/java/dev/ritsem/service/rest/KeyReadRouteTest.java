@@ -2,19 +2,18 @@ package dev.ritsem.service.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.UserThreads;
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.UserMemory;
-import dev.ritsem.broker.metadata.image.ImagePublisher;
-import dev.ritsem.client.internal.browse.TopicReader;
-import dev.ritsem.node.internal.feature.ImageMetadata;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.calls.KeyPage;
 import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.Retries;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -22,7 +21,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.junit.jupiter.api.Test;
 
 class KeyReadRouteTest {
@@ -30,11 +31,13 @@ class KeyReadRouteTest {
 
   private final MemoryBudget memory = new MemoryBudget(1L << 30);
   private final Queue<Runnable> decoding = new ArrayDeque<>();
+  private final Queue<Runnable> paused = new ArrayDeque<>();
   private final KeyReadRoute route = route();
   private final KeyPageReply reply =
       new KeyPageReply(
           new KeyRead("topic", 0, new byte[1], 1, 1, 1, false), null, new ManualClock(0));
   private int pagesRead;
+  private boolean hasLeader;
 
   @Test
   void aUserHasFewParsedPagesAtATime() {
@@ -52,6 +55,29 @@ class KeyReadRouteTest {
   }
 
   @Test
+  void aReadHoldsNoTurnBetweenItsAttempts() {
+    Supplier<CompletionStage<KeyPage>> failingOver =
+        () ->
+            hasLeader
+                ? pageWith(1)
+                : CompletableFuture.failedFuture(new LeaderNotAvailableException("none"));
+    List<CompletionStage<HttpReply>> replies =
+        Stream.generate(() -> read("ada", failingOver)).limit(15).toList();
+
+    var unused = read("ada", 1);
+    assertThat(pagesRead).isEqualTo(1);
+
+    hasLeader = true;
+    paused.forEach(Runnable::run);
+    assertThat(pagesRead).isEqualTo(4);
+    while (!decoding.isEmpty()) {
+      decoding.remove().run();
+    }
+    assertThat(replies).allSatisfy(one -> assertThat(one).isCompleted());
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
   void aPageIsChargedForItsHeadersWhileItWaits() {
     var unused = read("mallory", HEADERS);
 
@@ -59,29 +85,37 @@ class KeyReadRouteTest {
   }
 
   private CompletionStage<HttpReply> read(String user, int headers) {
-    KeyPage.KeyRecord record =
-        new KeyPage.KeyRecord(
-            1, 0, 0, null, Collections.nCopies(headers, new KeyPage.KeyHeader("h", null)));
+    return read(user, () -> pageWith(headers));
+  }
+
+  private CompletionStage<HttpReply> read(String user, Supplier<CompletionStage<KeyPage>> page) {
     return route
         .pending()
         .holding(
-            user,
-            KeyReadRoute.READING_BYTES,
-            claim -> route.inTurn(user, claim, () -> pageWith(record), reply));
+            user, KeyReadRoute.READING_BYTES, claim -> route.withRetries(user, claim, page, reply));
   }
 
-  private CompletionStage<KeyPage> pageWith(KeyPage.KeyRecord record) {
+  private CompletionStage<KeyPage> pageWith(int headers) {
+    KeyPage.KeyRecord record =
+        new KeyPage.KeyRecord(
+            1, 0, 0, null, Collections.nCopies(headers, new KeyPage.KeyHeader("h", null)));
     pagesRead++;
     return CompletableFuture.completedFuture(new KeyPage(1, 0, 1, List.of(record)));
   }
 
   private KeyReadRoute route() {
+    Retries retries =
+        new Retries(
+            (delayMs, task) -> paused.add(task), new ManualClock(0), 1, new Backoff(1, 1, null));
     ServiceContext node =
         (ServiceContext)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ServiceContext.class},
                 (proxy, method, arguments) -> {
+                  if (method.getName().equals("retries")) {
+                    return retries;
+                  }
                   throw new UnsupportedOperationException(method.getName());
                 });
     BrokerClient brokers = (broker, api, request, version) -> new CompletableFuture<>();
@@ -91,12 +125,7 @@ class KeyReadRouteTest {
         new UserTopics(node),
         new UserQuotas(node),
         new UserMemory(memory),
-        new TopicReader(
-            brokers,
-            new BrokerId(1),
-            Runnable::run,
-            new ImageMetadata(new ImagePublisher()),
-            memory),
+        new Limiter<>(),
         Runnable::run,
         new UserThreads(decoding::add, 2));
   }

@@ -63,6 +63,8 @@ public final class ConsoleRoutes {
     GroupViews groups = new GroupViews(readings);
     RecordStream.Searches searches = new RecordStream.Searches(memory);
     UserTurns turns = new UserTurns(background);
+    // A reading of the lag can take seconds, which must not delay the other views.
+    UserTurns lagTurns = new UserTurns(background);
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
         HttpRoute.get("/{file*}", "Serves the console.").forEveryone().answer(ConsoleFiles::serve),
@@ -96,9 +98,10 @@ public final class ConsoleRoutes {
             .needs(AclOperation.DESCRIBE)
             .option("limit", "The maximum number of rows.")
             .live(views::partitions),
-        list("/api/groups", "Returns the groups with their lag.").live(turns.reading(groups::list)),
+        list("/api/groups", "Returns the groups with their lag.")
+            .live(lagTurns.reading(groups::list)),
         HttpRoute.get("/api/groups/{group}", "Returns a group with its members and lag.")
-            .live(turns.reading(groups::one)),
+            .live(lagTurns.reading(groups::one)),
         HttpRoute.get("/api/balance", "Returns the status and plan of the balancer.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .option("all", "If true, includes the plan for a full rebalance.")

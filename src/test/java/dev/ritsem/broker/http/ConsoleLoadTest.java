@@ -291,6 +291,18 @@ class ConsoleLoadTest {
     assertThat(replies).allMatch(CompletableFuture::isDone);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/api/groups", "/api/groups/g"})
+  void aSlowReadingOfTheLagDelaysNoOtherViews(String path) {
+    HttpRoutes routes = views(user -> null);
+    List<CompletableFuture<HttpReply>> lags =
+        IntStream.range(0, 2).mapToObj(i -> call(routes, "ada", "GET", path, Map.of())).toList();
+
+    assertThat(List.of("/api/topics", "/api/topics/orders", "/api/find"))
+        .allSatisfy(other -> assertThat(call(routes, "ada", "GET", other, Map.of())).isCompleted());
+    assertThat(lags).noneMatch(CompletableFuture::isDone);
+  }
+
   @Test
   void theStepsOfSearchesCountAfterTheirClientsHaveLeft() {
     HttpRoutes routes = views(user -> null);

@@ -2,6 +2,7 @@ package dev.ritsem.wire.registryclient;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaCache;
@@ -36,6 +37,9 @@ final class KnownSchemas {
 
   private static final int WANTED_SHARE_MIN = 50;
 
+  /** Twice what one account may want, so that its failure leaves room for those of others. */
+  private static final int UNAVAILABLE_MAX = 2 * WANTED_MAX;
+
   /** After a wait was in vain, none follows for this time. */
   private static final long NO_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -53,15 +57,15 @@ final class KnownSchemas {
    *
    * @param length of its texts
    * @param isUnavailable whether the registry failed to say if the schema exists
-   * @param onlyFor the account for which this is true; null for all
    */
   record Schema(
       @Nullable ParsedSchema parsed,
       String problem,
       long untilNanos,
       long length,
-      boolean isUnavailable,
-      @Nullable String onlyFor) {}
+      boolean isUnavailable) {}
+
+  private record IdOfAccount(String account, int id) {}
 
   /** What one account waits for. Guarded by the {@link KnownSchemas}. */
   private static final class Backlog {
@@ -87,6 +91,10 @@ final class KnownSchemas {
 
   private final Function<String, Source> sources;
   private final SchemaCache<Integer, Schema> schemas;
+
+  /** Apart from the schemas, which an outage of the registry must not evict. */
+  private final LruCache<IdOfAccount, Schema> unavailable = new LruCache<>(UNAVAILABLE_MAX);
+
   private final FairExecutor reading;
   private final Duration wait;
   private final Clock clock;
@@ -114,12 +122,15 @@ final class KnownSchemas {
 
   /** Null if it has to be read. */
   @Nullable Schema find(String account, int id) {
-    Schema schema = schemas.find(id);
+    Schema forAll = unlessExpired(schemas.find(id));
+    return forAll != null ? forAll : unlessExpired(unavailable.find(new IdOfAccount(account, id)));
+  }
+
+  private @Nullable Schema unlessExpired(@Nullable Schema schema) {
     if (schema == null || schema.parsed() != null) {
       return schema;
     }
-    boolean applies = schema.onlyFor() == null || account.equals(schema.onlyFor());
-    return applies && clock.nanoTime() - schema.untilNanos() < 0 ? schema : null;
+    return clock.nanoTime() - schema.untilNanos() < 0 ? schema : null;
   }
 
   /** Requests schemas. The stage completes, without failure, when it is worth to decode again. */
@@ -166,20 +177,20 @@ final class KnownSchemas {
     }
     try {
       SchemaLookup.Parsed read = sources.apply(backlog.account).read(id);
-      return new Schema(read.schema(), "", 0, read.length(), false, null);
+      return new Schema(read.schema(), "", 0, read.length(), false);
     } catch (FileNotFoundException e) {
-      return failed(reason(e), false, null);
+      return failed(reason(e), false);
     } catch (RuntimeException | Error e) {
       HeapExhaustion.report(e);
-      return failed("the schema cannot be used: " + reason(e), false, null);
+      return failed("the schema cannot be used: " + reason(e), false);
     } catch (IOException | InterruptedException e) {
-      return failed(reason(e), true, backlog.account);
+      return failed(reason(e), true);
     }
   }
 
-  private Schema failed(String problem, boolean isUnavailable, @Nullable String onlyFor) {
+  private Schema failed(String problem, boolean isUnavailable) {
     return new Schema(
-        null, problem, clock.nanoTime() + RETRY_NANOS, problem.length(), isUnavailable, onlyFor);
+        null, problem, clock.nanoTime() + RETRY_NANOS, problem.length(), isUnavailable);
   }
 
   /**
@@ -190,12 +201,15 @@ final class KnownSchemas {
   private void finish(Backlog backlog, int id, Schema schema) {
     List<CompletableFuture<Void>> done = new ArrayList<>();
     synchronized (this) {
-      keep(id, schema);
-      done.add(Objects.requireNonNull(backlog.wanted.remove(id)));
       if (schema.isUnavailable()) {
-        backlog.wanted.keySet().forEach(other -> keep(other, schema));
+        for (int wanted : backlog.wanted.keySet()) {
+          unavailable.put(new IdOfAccount(backlog.account, wanted), schema);
+        }
         done.addAll(backlog.wanted.values());
         backlog.wanted.clear();
+      } else {
+        keep(id, schema);
+        done.add(Objects.requireNonNull(backlog.wanted.remove(id)));
       }
       backlog.isReading = false;
       readNext(backlog);

@@ -482,6 +482,30 @@ class SchemaDecoderTest {
   }
 
   @Test
+  void eachAccountPausesAfterItFoundTheRegistryUnavailable() {
+    List<Integer> calls = new ArrayList<>();
+    ManualClock clock = new ManualClock(0);
+    SchemaDecoder all =
+        decoder(
+            id -> {
+              calls.add(id);
+              throw new IOException("no response");
+            },
+            Runnable::run,
+            Duration.ofMinutes(1),
+            clock);
+
+    for (String account : List.of("ada", "sam", "ada", "sam")) {
+      assertThat(decode(all.forAccount(account), value(1, '1')).problem()).isEqualTo("no response");
+    }
+    assertThat(calls).hasSize(2);
+
+    clock.advanceMs(TimeUnit.NANOSECONDS.toMillis(KnownSchemas.RETRY_NANOS));
+    var unused = decode(all.forAccount("ada"), value(1, '1'));
+    assertThat(calls).hasSize(3);
+  }
+
+  @Test
   void theRegistryGetsPasswordsAndTokens() {
     for (Map<String, String> login :
         List.of(

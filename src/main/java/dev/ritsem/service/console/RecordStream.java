@@ -65,6 +65,9 @@ final class RecordStream {
    */
   private volatile @Nullable CompletionStage<RecordPager> search;
 
+  /** For the page so far, which the search keeps between its steps. */
+  private final SharedBudget<String>.Claim kept;
+
   private long sentNanos;
 
   /** The searches of one node, and their steps in progress, by user. */
@@ -93,6 +96,8 @@ final class RecordStream {
     this.searches = searches;
     this.owner = owner;
     this.sentNanos = clock.nanoTime();
+    this.kept =
+        searches.budget.transients().claim(owner, 0, () -> cancel("the node is short of memory"));
   }
 
   /** The options of a search. */
@@ -197,16 +202,9 @@ final class RecordStream {
   }
 
   private void begin() {
+    stream.onClose(this::forget);
     stream.onClose(
-        searches.running.claim(
-                owner,
-                1,
-                () ->
-                    fail(
-                        new HttpException(
-                            429,
-                            "This search was cancelled because too many searches are running")))
-            ::release);
+        searches.running.claim(owner, 1, () -> cancel("too many searches are running"))::release);
     step();
   }
 
@@ -240,11 +238,16 @@ final class RecordStream {
             } else {
               advance(page, Duration.ofNanos(clock.nanoTime() - begin));
             }
+          } catch (RuntimeException e) {
+            fail(HttpException.logged(e));
           }
         });
   }
 
   private void advance(RecordPage page, Duration took) {
+    if (!page.done()) {
+      kept.resize(page.bytesInMemory());
+    }
     if (search == null) {
       return;
     }
@@ -253,15 +256,27 @@ final class RecordStream {
       stream.send("records", HttpReply.jsonBytes(page));
     }
     if (page.done()) {
-      search = null;
+      forget();
       stream.end();
     } else {
       stream.later(took, this::step);
     }
   }
 
-  private void fail(Throwable failure) {
+  private void forget() {
     search = null;
+    kept.release();
+  }
+
+  private void cancel(String reason) {
+    fail(new HttpException(429, "This search was cancelled because " + reason));
+  }
+
+  private void fail(Throwable failure) {
+    if (search == null) {
+      return;
+    }
+    forget();
     String reason = String.valueOf(CompletionCause.of(failure).getMessage());
     stream.send("fault", HttpReply.jsonBytes(Map.of("error", reason)));
     stream.end();

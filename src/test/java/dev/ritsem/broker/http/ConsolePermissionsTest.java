@@ -41,6 +41,7 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -77,6 +78,7 @@ class ConsolePermissionsTest {
   /** The names of what the user may see and read. */
   private final Set<String> allowed = new HashSet<>(Set.of(Resource.CLUSTER_NAME, OPEN, GROUP));
 
+  private final MemoryBudget budget = new MemoryBudget(100_000_000);
   private final UserLimit pending = new UserLimit("pending requests", 1, 1);
   private final BrokerClient brokers = (broker, api, request, version) -> respond(api, request);
   private final ClusterReader reader = new ClusterReader(brokers, new BrokerId(1), Runnable::run);
@@ -88,7 +90,7 @@ class ConsolePermissionsTest {
                   () -> "c",
                   new ClusterMonitor(reader, new ManualClock(0)),
                   new RecordBrowser(brokers, new BrokerId(1), Runnable::run, new ManualClock(0)),
-                  MemoryBudget.unlimited(),
+                  budget,
                   ConsolePermissionsTest::changes,
                   user -> null,
                   new ManualClock(0),
@@ -168,7 +170,7 @@ class ConsolePermissionsTest {
                                               new ListOffsetsPartitionResponse()
                                                   .setOffset(asksForStart(request) ? 0 : 10))))
                           .toList());
-          case FETCH -> firstRecord();
+          case FETCH -> oneRecord((FetchRequestData) request);
           case DESCRIBE_LOG_DIRS -> new DescribeLogDirsResponseData();
           case ENVELOPE -> RitsemCall.error(ErrorCode.UNSUPPORTED_VERSION, null);
           case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeResponseData();
@@ -182,10 +184,12 @@ class ConsolePermissionsTest {
         == ClusterReader.START;
   }
 
-  private static FetchResponseData firstRecord() {
+  private static FetchResponseData oneRecord(FetchRequestData request) {
+    long offset = request.topics().get(0).partitions().get(0).fetchOffset();
     var partition =
         new FetchResponseData.PartitionData()
-            .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])));
+            .setRecords(
+                MemoryRecords.withRecords(offset, Compression.NONE, new SimpleRecord(new byte[1])));
     return new FetchResponseData()
         .setResponses(
             List.of(
@@ -317,6 +321,50 @@ class ConsolePermissionsTest {
   }
 
   @Test
+  void aPageIsChargedBetweenStepsUntilItsClientLeaves() {
+    RecordedStream stream = searchWithOneRecord();
+    assertThat(budget.used()).isPositive();
+
+    stream.atClose.forEach(Runnable::run);
+    stream.next().run();
+
+    assertThat(budget.used()).isZero();
+    assertThat(stream.tasks).as("further steps").isEmpty();
+    assertThat(stream.events).isEmpty();
+  }
+
+  @Test
+  void aSearchEndsWhenItsMemoryIsTakenBack() {
+    RecordedStream stream = searchWithOneRecord();
+
+    budget.transients().limitTo(0);
+
+    assertThat(stream.events).containsExactly("fault");
+    assertThat(stream.ended).isTrue();
+    assertThat(budget.used()).isZero();
+  }
+
+  @Test
+  void aSearchEndsWhenItsPageCannotBeSent() {
+    RecordedStream stream = searchWithOneRecord();
+    stream.refused = "records";
+
+    while (!stream.tasks.isEmpty()) {
+      stream.next().run();
+    }
+
+    assertThat(stream.events).containsExactly("fault");
+    assertThat(stream.ended).isTrue();
+  }
+
+  private RecordedStream searchWithOneRecord() {
+    RecordedStream stream = new RecordedStream();
+    ((HttpReply.Events) answer("/api/records/" + OPEN, true)).begin().accept(stream);
+    stream.next().run();
+    return stream;
+  }
+
+  @Test
   void aStateIsNotSentAnyMoreWhenTheUserLosesThePermission() {
     RecordedStream stream = new RecordedStream();
     ((HttpReply.Events) answer("/api/health", true)).begin().accept(stream);
@@ -385,6 +433,8 @@ class ConsolePermissionsTest {
     private final List<String> events = new ArrayList<>();
     private final StringBuilder text = new StringBuilder();
     private final List<Runnable> tasks = new ArrayList<>();
+    private final List<Runnable> atClose = new ArrayList<>();
+    private String refused = "";
     private boolean ended;
 
     Runnable next() {
@@ -393,6 +443,9 @@ class ConsolePermissionsTest {
 
     @Override
     public void send(String name, byte[] json) {
+      if (name.equals(refused)) {
+        throw HttpException.responseTooLarge();
+      }
       events.add(name);
       text.append(new String(json, StandardCharsets.UTF_8));
     }
@@ -414,7 +467,9 @@ class ConsolePermissionsTest {
     }
 
     @Override
-    public void onClose(Runnable task) {}
+    public void onClose(Runnable task) {
+      atClose.add(task);
+    }
 
     @Override
     public void later(Duration delay, Runnable task) {

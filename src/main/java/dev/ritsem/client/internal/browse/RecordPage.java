@@ -26,6 +26,15 @@ public record RecordPage(
     List<String> missing,
     @Nullable String warning,
     boolean done) {
+  /** The objects of a row without its texts, or the progress in a partition. */
+  private static final long ENTRY_BYTES = 400;
+
+  /** Roughly what the search holds for this page. */
+  public long bytesInMemory() {
+    return Character.BYTES * rows.stream().mapToLong(WindowScan::weight).sum()
+        + ENTRY_BYTES * (rows.size() + older.size() + missing.size());
+  }
+
   /**
    * A record on a page.
    *

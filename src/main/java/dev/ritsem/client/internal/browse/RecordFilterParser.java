@@ -30,6 +30,9 @@ final class RecordFilterParser {
 
   private static final int DEPTH_MAX = 20;
 
+  /** In the path of a field. Each one takes some 50 bytes for as long as the filter is used. */
+  private static final int NAMES_MAX = 50;
+
   private static final Pattern SPACE = Pattern.compile("\\s*");
   private static final Pattern COMPARISON =
       Pattern.compile(
@@ -145,7 +148,10 @@ final class RecordFilterParser {
       return record -> record.header(header);
     }
     if (name.startsWith(FIELD) && name.length() > FIELD.length()) {
-      List<String> path = List.of(name.substring(FIELD.length()).split("\\.", -1));
+      List<String> path = List.of(name.substring(FIELD.length()).split("\\.", NAMES_MAX + 1));
+      if (path.size() > NAMES_MAX) {
+        throw error(begin, "a field has at most %s names".formatted(NAMES_MAX));
+      }
       return record -> record.field(path);
     }
     return switch (name) {

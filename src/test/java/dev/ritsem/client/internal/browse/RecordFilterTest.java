@@ -146,6 +146,15 @@ class RecordFilterTest {
   }
 
   @Test
+  void aFieldHasALimitedDepth() {
+    String value = "{\"a\":".repeat(50) + 1 + "}".repeat(50);
+    assertThat(RecordFilter.parse("value" + ".a".repeat(50) + "=1").accepts(withValue(value)))
+        .isTrue();
+    assertThatThrownBy(() -> RecordFilter.parse("value" + ".a".repeat(51) + "=1"))
+        .hasMessageContaining("a field has at most 50 names");
+  }
+
+  @Test
   void bytesThatAreNoTextBecomeHexadecimalDigits() {
     assertThat(DecodedBytes.of(ByteBuffer.wrap(new byte[] {0, 5, (byte) 0xff})))
         .isEqualTo(new DecodedBytes("hex", "0005ff", 3));

@@ -139,11 +139,6 @@ public final class LogDirectoryReader {
       }
       return copies;
     }
-
-    /** The copy of one partition; null if it is not tiered, or not known. */
-    @Nullable RemoteCopy copyOf(TopicPartition partition) {
-      return copies().get(partition);
-    }
   }
 
   /** The directories of all running brokers, with the bytes of some topics only; null for all. */

@@ -55,8 +55,17 @@ public record PartitionReport(
   public static List<PartitionReport> of(
       ClusterState state, String name, LogDirectories directories) {
     Map<TopicPartition, SuspectLogs> suspects = SuspectLogs.of(state, directories);
-    return named(state, name, directories, suspects.keySet()).stream()
-        .map(one -> of(state, one.topic(), one.partition(), directories, suspects.get(one.id())))
+    Map<TopicPartition, RemoteCopy> copies = directories.copies();
+    return named(state, name, copies, suspects.keySet()).stream()
+        .map(
+            one ->
+                of(
+                    state,
+                    one.topic(),
+                    one.partition(),
+                    directories,
+                    suspects.get(one.id()),
+                    copies.get(one.id())))
         .toList();
   }
 
@@ -66,7 +75,7 @@ public record PartitionReport(
     Topic named = state.topics().get(name);
     Set<Topic> topics =
         named == null
-            ? named(state, name, LogDirectories.NONE, Set.of()).stream()
+            ? named(state, name, Map.of(), Set.of()).stream()
                 .map(Located::topic)
                 .collect(Collectors.toSet())
             : Set.of(named);
@@ -78,7 +87,10 @@ public record PartitionReport(
   }
 
   private static List<Located> named(
-      ClusterState state, String name, LogDirectories directories, Set<TopicPartition> suspects) {
+      ClusterState state,
+      String name,
+      Map<TopicPartition, RemoteCopy> copies,
+      Set<TopicPartition> suspects) {
     return state
         .partitions()
         .filter(
@@ -87,14 +99,13 @@ public record PartitionReport(
                 (name.startsWith(one.topic().name()) && one.name().equals(name))
                     || ((one.partition().isImpaired()
                             || suspects.contains(one.id())
-                            || hasRemoteProblem(one, directories))
+                            || hasProblem(copies.get(one.id())))
                         && (name.isEmpty() || one.topic().name().equals(name))))
         .sorted(Comparator.comparing(PartitionReport::order))
         .toList();
   }
 
-  private static boolean hasRemoteProblem(Located partition, LogDirectories directories) {
-    RemoteCopy copy = directories.copyOf(partition.id());
+  private static boolean hasProblem(@Nullable RemoteCopy copy) {
     return copy != null && (copy.isLate() || !copy.damaged().isEmpty());
   }
 
@@ -109,7 +120,8 @@ public record PartitionReport(
       Topic topic,
       Partition partition,
       LogDirectories directories,
-      @Nullable SuspectLogs suspect) {
+      @Nullable SuspectLogs suspect,
+      @Nullable RemoteCopy copy) {
     TopicPartition name = new TopicPartition(topic.name(), partition.index());
     Map<Integer, Long> bytes = new TreeMap<>();
     directories
@@ -136,7 +148,6 @@ public record PartitionReport(
                             broker,
                             suspect)))
             .toList();
-    RemoteCopy copy = directories.copyOf(name);
     return new PartitionReport(
         topic.name(),
         partition.index(),

@@ -19,6 +19,7 @@ import dev.ritsem.wire.calls.LogDirectoryDetails;
 import dev.ritsem.wire.calls.LogDirectoryDetails.OpenFiles;
 import dev.ritsem.wire.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.wire.calls.RemoteCopy;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class HealthRulesTest {
   private static final LogDirectoryDetails NO_DETAILS =
@@ -290,7 +292,25 @@ class HealthRulesTest {
         .isEqualTo("Remote storage lacks committed records. All replicas are in sync");
   }
 
+  @Test
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void manyTieredPartitionsAreReportedQuickly() {
+    Partition[] partitions = new Partition[40_000];
+    Map<TopicPartition, RemoteCopy> copies = new HashMap<>();
+    for (int i = 0; i < partitions.length; i++) {
+      partitions[i] = new Partition(i, 1, ALL, ALL);
+      copies.put(new TopicPartition("orders", i), new RemoteCopy(0, 0, 600, "", "", List.of()));
+    }
+
+    assertThat(PartitionReport.of(cluster(ALL, partitions), "", withCopies(copies)))
+        .hasSize(partitions.length);
+  }
+
   private static LogDirectories withCopy(TopicPartition name, RemoteCopy copy) {
+    return withCopies(Map.of(name, copy));
+  }
+
+  private static LogDirectories withCopies(Map<TopicPartition, RemoteCopy> copies) {
     return directories(
         new LogDirectory(
             1,
@@ -299,7 +319,7 @@ class HealthRulesTest {
             false,
             100_000_000_000L,
             Map.of(),
-            new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, Map.of(name, copy))));
+            new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, copies)));
   }
 
   @Test
@@ -457,6 +477,7 @@ class HealthRulesTest {
                 new LogDirectory(1, "/data", false, false, 0, Map.of(name, 4_000_000L), NO_DETAILS),
                 new LogDirectory(
                     2, "/data", false, false, 0, Map.of(name, 1_000_000L), NO_DETAILS)),
+            null,
             null);
 
     assertThat(report.verdict())
@@ -477,6 +498,7 @@ class HealthRulesTest {
             Objects.requireNonNull(state.topics().get("orders")),
             partition,
             directories(new LogDirectory(2, "/data", false, false, 0, sizes, NO_DETAILS)),
+            null,
             null);
 
     assertThat(report.verdict()).contains("node 2 has an offline log", "restart it");

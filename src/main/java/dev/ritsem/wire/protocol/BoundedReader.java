@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -66,6 +67,7 @@ final class BoundedReader implements Readable {
   private final ByteBuffer buffer;
   private final ReadingTime time;
   private final short version;
+  private final boolean isOfClient;
   private final LongPredicate memory;
   private int fields;
   private boolean keepsUnknownTags;
@@ -85,10 +87,16 @@ final class BoundedReader implements Readable {
    * @param memory reserves bytes, or refuses the message
    */
   BoundedReader(ByteBuffer buffer, Clock clock, short version, LongPredicate memory) {
-    this(buffer, new ReadingTime(clock), version, memory);
+    this(buffer, new ReadingTime(clock), version, /* isOfClient= */ true, memory);
   }
 
-  private BoundedReader(ByteBuffer buffer, ReadingTime time, short version, LongPredicate memory) {
+  private BoundedReader(
+      ByteBuffer buffer,
+      ReadingTime time,
+      short version,
+      boolean isOfClient,
+      LongPredicate memory) {
+    this.isOfClient = isOfClient;
     this.memory = memory;
     this.buffer = buffer;
     this.time = time;
@@ -97,7 +105,13 @@ final class BoundedReader implements Readable {
 
   /** For a message of a broker. */
   static BoundedReader trusting(ByteBuffer buffer, Clock clock) {
-    return new BoundedReader(buffer, clock, TRUSTED, bytes -> true);
+    return checkingKeys(buffer, clock, TRUSTED);
+  }
+
+  /** For a message of a broker with keys that clients have chosen. */
+  static BoundedReader checkingKeys(ByteBuffer buffer, Clock clock, short version) {
+    return new BoundedReader(
+        buffer, new ReadingTime(clock), version, /* isOfClient= */ false, bytes -> true);
   }
 
   @Override
@@ -213,7 +227,7 @@ final class BoundedReader implements Readable {
   public @Nullable List<RawTaggedField> readUnknownTaggedField(
       @Nullable List<RawTaggedField> known, int tag, int size) {
     checkLength(size);
-    if (version == TRUSTED || keepsUnknownTags) {
+    if (!isOfClient || keepsUnknownTags) {
       reserve(ELEMENT_BYTES);
       List<RawTaggedField> fields = known == null ? new ArrayList<>() : known;
       fields.add(new RawTaggedField(tag, readArray(size)));
@@ -238,7 +252,11 @@ final class BoundedReader implements Readable {
         AssignmentOrder.sort(buffer, lastNumber, version, lookAhead());
       }
       if (KeyCollisions.areIn(message, lastNumber, version, this::lookAhead)) {
-        throw malformed("the keys of " + lastNumber + " elements collide");
+        throw isOfClient
+            ? malformed("the keys of " + lastNumber + " elements collide")
+            : new PolicyViolationException(
+                "The response has %s names whose hash codes are too close together to read it in time. Ask for fewer topics"
+                    .formatted(lastNumber));
       }
       // A check that has run out of time has found nothing.
       checkTime();
@@ -247,7 +265,7 @@ final class BoundedReader implements Readable {
   }
 
   private void countRepeatedName(int elements) {
-    if (version != TRUSTED && fields == longNameField + 1) {
+    if (isOfClient && fields == longNameField + 1) {
       repeatedNameBytes += (long) longNameBytes * elements;
       if (repeatedNameBytes > REPEATED_NAME_BYTES_MAX) {
         throw malformed("its names are too long for so many entries");
@@ -257,13 +275,13 @@ final class BoundedReader implements Readable {
 
   @Override
   public Readable slice() {
-    return new BoundedReader(buffer.slice(), time, version, memory);
+    return new BoundedReader(buffer.slice(), time, version, isOfClient, memory);
   }
 
   /** Readers of the next elements, which are dropped one by one: the largest one is charged. */
   private Supplier<BoundedReader> lookAhead() {
     LargestElement largest = new LargestElement();
-    BoundedReader reader = new BoundedReader(buffer.slice(), time, version, largest);
+    BoundedReader reader = new BoundedReader(buffer.slice(), time, version, isOfClient, largest);
     return () -> {
       largest.current = 0;
       return reader;

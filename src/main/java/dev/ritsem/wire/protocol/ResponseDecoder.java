@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.time.Clock;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -50,16 +51,28 @@ public final class ResponseDecoder {
    * @throws MalformedRequestException if the bytes are no such response
    */
   public static Decoded decode(ApiKeys api, short version, ByteBuffer frame) {
+    return read(api, version, frame, BoundedReader.trusting(frame, UNTIMED));
+  }
+
+  /**
+   * The same on a thread that users share, for a response with keys that one of them has chosen.
+   *
+   * @throws PolicyViolationException if it has {@link KeyCollisions}
+   */
+  public static Decoded decodeCheckingKeys(ApiKeys api, short version, ByteBuffer frame) {
+    return read(api, version, frame, BoundedReader.checkingKeys(frame, UNTIMED, version));
+  }
+
+  private static Decoded read(ApiKeys api, short version, ByteBuffer frame, BoundedReader reader) {
     try {
       int correlationId = frame.getInt();
-      BoundedReader reader = BoundedReader.trusting(frame, UNTIMED);
       if (api.responseHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER) {
         RequestDecoder.skipTags(reader);
       }
       ApiMessage body = api.messageType.newResponse();
       body.read(reader, answersInVersionZero(api, frame) ? 0 : version);
       return new Decoded(correlationId, body);
-    } catch (MalformedRequestException e) {
+    } catch (MalformedRequestException | PolicyViolationException e) {
       throw e;
     } catch (BufferUnderflowException e) {
       throw BoundedReader.malformed("the response ends in the middle of a field");

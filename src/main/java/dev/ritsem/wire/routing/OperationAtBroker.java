@@ -18,6 +18,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
+import org.apache.kafka.common.requests.DescribeTransactionsResponse;
 import org.apache.kafka.common.requests.ListTransactionsResponse;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
@@ -62,7 +64,10 @@ record OperationAtBroker<K, V>(
         .thenCompose(result -> withRest(request, result));
   }
 
-  /** Kafka's general way is through bytes, which makes two copies: not for large responses. */
+  /**
+   * Kafka's general way is through bytes, which makes two copies, and is slow if keys collide: not
+   * for large responses.
+   */
   private static AbstractResponse wrapped(ApiKeys api, ApiMessage response, short version) {
     return switch (api) {
       case CONSUMER_GROUP_DESCRIBE ->
@@ -70,6 +75,8 @@ record OperationAtBroker<K, V>(
       case DESCRIBE_GROUPS -> new DescribeGroupsResponse((DescribeGroupsResponseData) response);
       case DESCRIBE_PRODUCERS ->
           new DescribeProducersResponse((DescribeProducersResponseData) response);
+      case DESCRIBE_TRANSACTIONS ->
+          new DescribeTransactionsResponse((DescribeTransactionsResponseData) response);
       case LIST_TRANSACTIONS ->
           new ListTransactionsResponse((ListTransactionsResponseData) response);
       case OFFSET_FETCH -> new OffsetFetchResponse((OffsetFetchResponseData) response, version);

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -90,9 +92,23 @@ final class PendingCalls {
     if (call == null || call.correlationId != ResponseDecoder.correlationId(frame)) {
       throw new IllegalStateException("the broker sent a response without a matching request");
     }
-    ApiMessage response = ResponseDecoder.decode(call.api, call.version, frame).body();
+    ApiMessage response;
+    try {
+      response = decode(call, frame).body();
+    } catch (PolicyViolationException collidingKeys) {
+      sent.remove();
+      call.answer.completeExceptionally(collidingKeys);
+      return;
+    }
     sent.remove();
     call.answer.complete(response);
+  }
+
+  /** Nodes ask each other for the transactions of users, who choose the topics in them. */
+  private static ResponseDecoder.Decoded decode(PendingCall call, ByteBuffer frame) {
+    return call.api == ApiKeys.DESCRIBE_TRANSACTIONS
+        ? ResponseDecoder.decodeCheckingKeys(call.api, call.version, frame)
+        : ResponseDecoder.decode(call.api, call.version, frame);
   }
 
   /** The call whose deadline is looked after; null if there is none. */

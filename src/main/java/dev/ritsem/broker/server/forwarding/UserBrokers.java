@@ -48,6 +48,6 @@ public record UserBrokers(BrokerClient brokers, BrokerId self, EnvelopeUser user
     }
     // The response's memory is used again.
     ByteBuffer copy = ByteBuffer.allocate(data.remaining()).put(data.duplicate()).flip();
-    return ResponseDecoder.decode(api, version, copy).body();
+    return ResponseDecoder.decodeCheckingKeys(api, version, copy).body();
   }
 }

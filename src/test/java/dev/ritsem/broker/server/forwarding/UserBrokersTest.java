@@ -17,8 +17,10 @@ import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
+import dev.ritsem.testing.CollidingNames;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.protocol.RequestEncoder;
+import dev.ritsem.wire.routing.BrokerClient;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,18 +31,25 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -153,6 +162,44 @@ class UserBrokersTest {
     assertThatThrownBy(() -> join(ofEve.send(THERE, ApiKeys.CREATE_ACLS, CREATE_ACLS)))
         .as("another broker cannot ask for it")
         .isInstanceOf(InvalidRequestException.class);
+  }
+
+  @Test
+  void aResponseThatWouldTakeLongToReadIsRefused() {
+    assertThatThrownBy(() -> metadataOf(2_100, i -> CollidingNames.of(i, 32)))
+        .isInstanceOf(PolicyViolationException.class)
+        .hasMessageContaining("2100 names");
+  }
+
+  @Test
+  void aResponseWithManyNumberedTopicsIsRead() {
+    MetadataResponseData response = metadataOf(20_000, i -> "topic-" + i);
+
+    assertThat(response.topics()).hasSize(20_000);
+    assertThat(response.unknownTaggedFields()).hasSize(1);
+  }
+
+  private MetadataResponseData metadataOf(int count, IntFunction<String> names) {
+    var topics = new MetadataResponseData.MetadataResponseTopicCollection(count + 1);
+    for (int i = 0; i < count; i++) {
+      topics.add(new MetadataResponseData.MetadataResponseTopic().setName(names.apply(i)));
+    }
+    MetadataResponseData body = new MetadataResponseData().setTopics(topics);
+    body.unknownTaggedFields().add(new RawTaggedField(10_000, new byte[1]));
+    BrokerClient node =
+        (broker, api, request, version) ->
+            CompletableFuture.completedFuture(
+                new EnvelopeResponseData()
+                    .setResponseData(
+                        RequestUtils.serialize(
+                            new ResponseHeaderData(),
+                            (short) 1,
+                            body,
+                            ApiKeys.METADATA.latestVersion(false))));
+    return (MetadataResponseData)
+        join(
+            new UserBrokers(node, HERE, ofAda.user(), "http")
+                .send(HERE, ApiKeys.METADATA, new MetadataRequestData()));
   }
 
   @Test

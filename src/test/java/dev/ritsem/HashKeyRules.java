@@ -72,6 +72,7 @@ class HashKeyRules {
           "PendingFollowerFetch$Key",
           "TopicIdPartition",
           // The table has a limit, and a request looks up one key.
+          "AbortedSearches$SearchedPart",
           "HttpConsumers$Key",
           "HttpLogin$Attempt",
           "ListedActions$Source",

@@ -5,7 +5,6 @@ import dev.ritsem.broker.registry.RegistryState.Setting;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.IdentityHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -49,7 +48,7 @@ record RegistryMemoryLimit(long sizeMax, JsonFragment owner) {
 
   private long ownBytes(RegistryState state) {
     // Versions with the same content share it.
-    Map<SchemaContent, Long> counted = new IdentityHashMap<>();
+    IdentityHashMap<SchemaContent, Long> counted = new IdentityHashMap<>();
     long schemas =
         state.subjects().values().stream()
             .flatMap(subject -> subject.versions().values().stream())
@@ -70,7 +69,7 @@ record RegistryMemoryLimit(long sizeMax, JsonFragment owner) {
   }
 
   /** A content counts in full the first time, and then as a copy. */
-  private static long charge(SchemaContent content, Map<SchemaContent, Long> counted) {
+  private static long charge(SchemaContent content, IdentityHashMap<SchemaContent, Long> counted) {
     Long size = counted.get(content);
     return size == null
         ? counted.computeIfAbsent(content, SchemaContent::sizeInBytes)

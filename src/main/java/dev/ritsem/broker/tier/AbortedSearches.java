@@ -6,10 +6,10 @@ import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.tier.RemoteBatches.Aborted;
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +29,11 @@ final class AbortedSearches {
   private static final int SAVED_MAX = 100;
 
   private static final int SAVED_TRANSACTIONS_MAX = 500;
+
+  private static final Comparator<AbortedTransaction> BY_MARKER =
+      Comparator.comparingLong(AbortedTransaction::lastOffset)
+          .thenComparingLong(AbortedTransaction::producerId)
+          .thenComparingLong(AbortedTransaction::firstOffset);
 
   private final RemoteIndexes indexes;
   private final Clock clock;
@@ -87,8 +92,8 @@ final class AbortedSearches {
     long begun = clock.nanoTime();
     long gap = firstGapFrom(segments, part.firstOffset());
     long next = before == null ? part.firstOffset() : before.nextOffset();
-    Set<AbortedTransaction> found =
-        new LinkedHashSet<>(before == null ? List.of() : before.found());
+    SortedSet<AbortedTransaction> found = new TreeSet<>(BY_MARKER);
+    found.addAll(before == null ? List.of() : before.found());
     for (RemoteLogSegmentMetadata later : segments.all()) {
       if (later.endOffset() < next || later.startOffset() > gap) {
         continue;
@@ -127,7 +132,7 @@ final class AbortedSearches {
       RemoteSegments segments,
       RemoteLogSegmentMetadata later,
       RemoteBatches part,
-      Set<AbortedTransaction> found)
+      SortedSet<AbortedTransaction> found)
       throws IOException, RemoteStorageException {
     for (AbortedTransaction aborted : indexes.abortedTransactions(segments, later)) {
       if (aborted.lastOffset() >= segments.abandonedFrom(later)) {

@@ -499,6 +499,12 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       answer.keepFrameUntilReply(buffers.retain(holder, length));
     }
     pending.add(answer, lastExchangeNanos);
+    // The frame did not count while it was decoded, so others may have grown meanwhile.
+    if (memory.crowdsOutOthers(0, settings.requestBytesMax())) {
+      evict(ConnectionMemory.CROWDS_OUT_OTHERS);
+      answer.sendNothing();
+      return;
+    }
     RequestContext context =
         new RequestContext(
             this,

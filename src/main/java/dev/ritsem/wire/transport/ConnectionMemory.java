@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Used on the connection's event loop only.
  */
 public final class ConnectionMemory {
+  /** The reason for closing a connection that {@link #crowdsOutOthers}. */
+  public static final String CROWDS_OUT_OTHERS =
+      "this client's requests would use nearly all of queued.max.request.bytes";
+
   private static final RequestMemory UNLIMITED = new RequestMemory(Long.MAX_VALUE);
 
   /** The claim covers objects in steps, so that ordinary requests do not take the budget's lock. */
@@ -245,6 +249,11 @@ public final class ConnectionMemory {
   /** Whether a frame should get no more memory than it needs at once. */
   boolean isShort() {
     return waits && !anonymous && !share.hasRoom();
+  }
+
+  /** Whether the owner's requests, with so many more bytes, would leave too little for others. */
+  public boolean crowdsOutOthers(long more, int frameBytesMax) {
+    return waits && !anonymous && share.crowdsOutOthers(more, frameBytesMax);
   }
 
   boolean mayRead(Paused connection, boolean midFrame) {

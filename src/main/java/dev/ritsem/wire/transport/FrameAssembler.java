@@ -32,7 +32,7 @@ public final class FrameAssembler {
     boolean wantsFrames();
   }
 
-  /** A frame whose length is not allowed. */
+  /** A frame whose length is not allowed, or not at present. */
   public static final class FrameLengthException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -233,6 +233,7 @@ public final class FrameAssembler {
       readBytes = READ_BYTES_AFTER_LARGE_FRAME;
     }
     int capacity = memory.isShort() ? READ_BYTES_MIN : firstBytes;
+    checkRoom(Math.min(length, capacity));
     ByteBuf frame = bytes.alloc().directBuffer(Math.min(length, capacity), length);
     memory.reserveIncomplete(frame.capacity());
     partial = frame;
@@ -275,12 +276,19 @@ public final class FrameAssembler {
             ? Math.max(SHORT_STEP_BYTES_MIN, frame.capacity() / 4)
             : 3L * frame.capacity();
     int capacity = (int) Math.min(partialLength, frame.capacity() + more);
-    ByteBuf larger = frame.alloc().directBuffer(capacity, partialLength);
+    checkRoom(capacity - frame.capacity());
     memory.reserveIncomplete(capacity - frame.capacity());
+    ByteBuf larger = frame.alloc().directBuffer(capacity, partialLength);
     larger.writeBytes(frame);
     frame.release();
     partial = larger;
     return larger;
+  }
+
+  private void checkRoom(int more) {
+    if (memory.crowdsOutOthers(more, frameBytesMax)) {
+      throw new FrameLengthException(ConnectionMemory.CROWDS_OUT_OTHERS);
+    }
   }
 
   private void appendToBacklog(ByteBuf bytes) {

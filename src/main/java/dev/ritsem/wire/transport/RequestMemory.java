@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * stays below twice the sum of the limit and a frame, and the bytes that connections were reading
  * at that moment.
  *
+ * <p>A huge frame on top of half of the memory could leave nothing for others, for as long as its
+ * request waits. So a connection is closed if its share {@linkplain Share#crowdsOutOthers crowds
+ * out the others}.
+ *
  * <p>Thread-safe.
  */
 public final class RequestMemory {
@@ -30,6 +34,12 @@ public final class RequestMemory {
     /** There may be memory again; the connection checks that on its own loop. */
     void resume();
   }
+
+  /** One share leaves this part of the memory to the others. */
+  private static final int PART_OF_OTHERS = 8;
+
+  /** What an owner may have besides a frame of the largest size, however small the memory is. */
+  private static final long BESIDES_FRAME_BYTES = 8 << 20;
 
   private final long limitBytes;
   private final AtomicLong reservedBytes = new AtomicLong();
@@ -83,6 +93,12 @@ public final class RequestMemory {
 
     boolean hasRoom() {
       return reservedBytes.get() < limitBytes - RequestMemory.this.reservedBytes.get();
+    }
+
+    /** Whether the share, with so many more bytes, would leave too little for other owners. */
+    boolean crowdsOutOthers(long more, int frameBytesMax) {
+      return reservedBytes.get() + more
+          > Math.max(limitBytes - limitBytes / PART_OF_OTHERS, frameBytesMax + BESIDES_FRAME_BYTES);
     }
 
     private boolean mayFinish(Paused connection) {

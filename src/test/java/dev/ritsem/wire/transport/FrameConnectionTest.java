@@ -22,6 +22,25 @@ class FrameConnectionTest {
   private boolean reading = true;
 
   @Test
+  void theFramesOfOneOwnerLeaveRoomForOthers() {
+    for (int pendingMb : new int[] {8, 60}) {
+      RequestMemory requests = new RequestMemory(126 << 20);
+      requests.join("user").reserve(pendingMb << 20);
+      EmbeddedChannel channel = accepted(requests, new SharedBudget<>(116 << 20));
+
+      channel.writeInbound(Unpooled.buffer().writeInt(100 << 20));
+      for (int sentMb = 0; sentMb < 99 && channel.isOpen(); sentMb++) {
+        channel.writeInbound(Unpooled.wrappedBuffer(new byte[1 << 20]));
+      }
+
+      assertThat(requests.join("other").hasRoom()).isTrue();
+      assertThat(channel.isOpen()).isEqualTo(pendingMb == 8);
+      channel.finishAndReleaseAll();
+      assertThat(requests.reservedBytes()).isEqualTo(pendingMb << 20);
+    }
+  }
+
+  @Test
   void framesThatWaitWithFullBuffersDoNotMultiplyWhenMemoryIsShort() {
     RequestMemory requests = new RequestMemory(2 << 20);
     List<EmbeddedChannel> channels = new ArrayList<>();

@@ -57,7 +57,7 @@ public final class RequestDispatcher {
       reply.closeConnection(
           "malformed %s request: %s".formatted(context.api().name, e.getMessage()));
     } catch (RuntimeException | Error e) {
-      RequestTask.failed(context.api(), reply, e);
+      RequestTask.failed(context.api().name, reply, e);
     }
   }
 

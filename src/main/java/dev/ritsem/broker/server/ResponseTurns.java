@@ -78,9 +78,9 @@ public final class ResponseTurns {
     try {
       handler.handle(request, context, reply);
     } catch (WireException refusal) {
-      reply.send(KafkaRequests.refused(context, request, refusal));
+      RequestTask.guard(reply, () -> reply.send(KafkaRequests.refused(context, request, refusal)));
     } catch (RuntimeException | Error e) {
-      RequestTask.failed(context.api(), reply, e);
+      RequestTask.failed(context.api().name, reply, e);
     }
   }
 

@@ -1,15 +1,13 @@
 package dev.ritsem.broker.server.handler;
 
 import dev.ritsem.base.ErrorCode;
-import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The callback that converts a coordinator's result into a client's response, or a part of it. Only
@@ -21,8 +19,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CoordinatorReply<R, T>
     implements dev.ritsem.broker.coordinator.ResponseCallback<R> {
-  private static final Logger log = LoggerFactory.getLogger(CoordinatorReply.class);
-
   private final Function<? super R, ? extends T> answer;
   private final Function<Refusal, ? extends T> refused;
   private final Consumer<? super T> sink;
@@ -31,7 +27,7 @@ public final class CoordinatorReply<R, T>
 
   /**
    * @param sink receives the converted response, on any thread
-   * @param client its connection is closed if the conversion fails
+   * @param client its connection is closed if the conversion or the sink fails
    */
   public CoordinatorReply(
       Function<? super R, ? extends T> answer,
@@ -74,18 +70,8 @@ public final class CoordinatorReply<R, T>
 
   // A request without a response would block all later ones on its connection.
   private <V> void deliver(V value, Function<? super V, ? extends T> form) {
-    if (!called.compareAndSet(false, true)) {
-      return;
+    if (called.compareAndSet(false, true)) {
+      RequestTask.guard(client, () -> sink.accept(form.apply(value)));
     }
-    T made;
-    try {
-      made = form.apply(value);
-    } catch (RuntimeException | Error e) {
-      HeapExhaustion.report(e);
-      log.error("Failed to convert a coordinator response; closing the connection", e);
-      client.closeConnection("the request failed: " + e);
-      return;
-    }
-    sink.accept(made);
   }
 }

@@ -1,8 +1,10 @@
 package dev.ritsem.broker.server.handler;
 
 import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestTask;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -41,6 +43,11 @@ public final class ResponseParts<T> {
     return gathering;
   }
 
+  /** Closes the connection if a stage that should complete a part fails. */
+  public void closeOnFailure(CompletionStage<?> stage) {
+    RequestTask.closeOnFailure(client, stage);
+  }
+
   /** A reply that completes one part. */
   public <R> CoordinatorReply<R, T> at(
       int place, Function<? super R, ? extends T> answer, Function<Refusal, ? extends T> refused) {
@@ -53,7 +60,7 @@ public final class ResponseParts<T> {
       throw new IllegalStateException("duplicate result for index " + place);
     }
     if (missing.decrementAndGet() == 0) {
-      client.send(response.apply(all()));
+      RequestTask.guard(client, () -> client.send(response.apply(all())));
     }
   }
 

@@ -2,7 +2,6 @@ package dev.ritsem.broker.server.handler.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.metadata.access.ScramAlteration;
 import dev.ritsem.broker.metadata.access.ScramRecord;
 import dev.ritsem.broker.metadata.access.ScramRequest.AlterScramCredentials;
@@ -11,6 +10,7 @@ import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.Refusal;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -64,7 +64,8 @@ public final class AlterUserScramCredentialsHandler
       reply.send(response(refused));
       return;
     }
-    Callbacks.onComplete(
+    RequestTask.onComplete(
+        reply,
         controller
             .onBehalfOf(context.access().client(), context.access().account())
             .ask(new AlterScramCredentials(alterations)),

@@ -2,10 +2,10 @@ package dev.ritsem.broker.server.handler.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.ResponseParts;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +55,10 @@ public final class CreateAclsHandler implements RequestHandler<CreateAclsRequest
       var created = storing.createAcls(context, valid);
       for (int i = 0; i < valid.size(); i++) {
         int place = places.get(i);
-        Callbacks.onComplete(
-            created.get(i), (result, failure) -> results.put(place, result(result, failure)));
+        RequestTask.onComplete(
+            reply,
+            created.get(i),
+            (result, failure) -> results.put(place, result(result, failure)));
       }
     }
   }

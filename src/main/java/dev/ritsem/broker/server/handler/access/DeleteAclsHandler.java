@@ -1,10 +1,10 @@
 package dev.ritsem.broker.server.handler.access;
 
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.KafkaRequests;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.ResponseParts;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -43,8 +43,10 @@ public final class DeleteAclsHandler implements RequestHandler<DeleteAclsRequest
       var deleted = storing.deleteAcls(context, filters);
       for (int i = 0; i < filters.size(); i++) {
         int place = i;
-        Callbacks.onComplete(
-            deleted.get(i), (result, failure) -> results.put(place, result(result, failure)));
+        RequestTask.onComplete(
+            reply,
+            deleted.get(i),
+            (result, failure) -> results.put(place, result(result, failure)));
       }
     }
   }

@@ -66,7 +66,8 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
               .execute(
                   () -> {
                     connection.forgetOnClose(giveUp);
-                    answer(exchange.complete(checked), connection, reply);
+                    RequestTask.guard(
+                        reply, () -> answer(exchange.complete(checked), connection, reply));
                   });
         });
   }

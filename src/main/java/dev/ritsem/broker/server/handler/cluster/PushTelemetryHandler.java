@@ -2,11 +2,11 @@ package dev.ritsem.broker.server.handler.cluster;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.telemetry.ClientMetricsReceiver;
 import dev.ritsem.broker.server.telemetry.ClientMetricsSubscriptions;
 import dev.ritsem.broker.server.telemetry.ClientMetricsSubscriptions.Subscription;
@@ -75,7 +75,8 @@ public final class PushTelemetryHandler implements RequestHandler<PushTelemetryR
     // The frame's memory is used again after this method.
     byte[] metrics = new byte[request.metrics().remaining()];
     request.metrics().duplicate().get(metrics);
-    Callbacks.onComplete(
+    RequestTask.onComplete(
+        reply,
         receiver.receive(
             new ClientMetricsReceiver.Request(
                 instance,

@@ -1,7 +1,6 @@
 package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.broker.server.Reply;
@@ -59,17 +58,18 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
   private void delete(NamedGroups.Part<DeletableGroupResult> part) {
     CoordinatorReply<ErrorCode, DeletableGroupResult> result =
         part.with(error -> result(part.id(), new Refusal(error, null)));
-    Callbacks.logFailure(
-        before
-            .apply(part.id(), result.account())
-            .thenAccept(
-                error -> {
-                  if (error == ErrorCode.NONE) {
-                    groups.tell(new DeleteGroup(part.id(), result));
-                  } else {
-                    result.refuse(error, null);
-                  }
-                }));
+    part.parts()
+        .closeOnFailure(
+            before
+                .apply(part.id(), result.account())
+                .thenAccept(
+                    error -> {
+                      if (error == ErrorCode.NONE) {
+                        groups.tell(new DeleteGroup(part.id(), result));
+                      } else {
+                        result.refuse(error, null);
+                      }
+                    }));
   }
 
   private static DeleteGroupsResponseData response(List<DeletableGroupResult> deleted) {

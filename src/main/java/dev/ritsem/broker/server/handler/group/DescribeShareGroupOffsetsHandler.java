@@ -2,7 +2,6 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Portions;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Limiter;
@@ -15,6 +14,7 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.NamedGroups;
 import dev.ritsem.broker.server.handler.PartitionLookup;
@@ -121,7 +121,8 @@ public final class DescribeShareGroupOffsetsHandler
             part -> {
               DescribeShareGroupOffsetsRequestGroup group = request.groups().get(part.place());
               if (isDenied(group.topics(), permissions)) {
-                Callbacks.logFailure(describe(group, Map.of(), call).thenAccept(part::put));
+                RequestTask.closeOnFailure(
+                    reply, describe(group, Map.of(), call).thenAccept(part::put));
                 return;
               }
               groups.tell(
@@ -132,7 +133,7 @@ public final class DescribeShareGroupOffsetsHandler
                           CompletionStage<DescribeShareGroupOffsetsResponseGroup>>(
                           known -> describe(group, known, call),
                           why -> refusedOrUnknown(group, why, call),
-                          answer -> answer.thenAccept(part::put),
+                          answer -> RequestTask.closeOnFailure(reply, answer.thenAccept(part::put)),
                           reply)));
             });
   }

@@ -3,7 +3,6 @@ package dev.ritsem.broker.server.handler.group;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
@@ -11,6 +10,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.ClientAddress;
 import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.GroupLimits;
@@ -86,7 +86,8 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
         WireException refusal = RequestAccess.refusal(AclOperation.DESCRIBE, type);
         answer.refuse(refusal.error(), refusal.getMessage());
       } else {
-        Callbacks.onComplete(
+        RequestTask.onComplete(
+            reply,
             locate(request.keyType(), keys.get(place)),
             (broker, failure) -> {
               if (broker == null) {

@@ -2,7 +2,6 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.PartitionOffset;
@@ -166,17 +165,18 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
         groups.tell(fetch);
         return;
       }
-      Callbacks.logFailure(
-          confirmed
-              .computeIfAbsent(groups.partitionFor(group.groupId()), confirmation::confirm)
-              .thenAccept(
-                  error -> {
-                    if (error == ErrorCode.NONE) {
-                      groups.tell(fetch);
-                    } else {
-                      fetch.refuse(error, null);
-                    }
-                  }));
+      part.parts()
+          .closeOnFailure(
+              confirmed
+                  .computeIfAbsent(groups.partitionFor(group.groupId()), confirmation::confirm)
+                  .thenAccept(
+                      error -> {
+                        if (error == ErrorCode.NONE) {
+                          groups.tell(fetch);
+                        } else {
+                          fetch.refuse(error, null);
+                        }
+                      }));
     }
 
     private @Nullable List<FetchOffsets.Topic> topics(ClusterImage image) {

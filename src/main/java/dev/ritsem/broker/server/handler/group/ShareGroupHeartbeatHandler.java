@@ -1,7 +1,6 @@
 package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.TopicId;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeat;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult;
@@ -10,6 +9,7 @@ import dev.ritsem.broker.coordinator.share.ShareState;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.GroupLimits;
 import dev.ritsem.broker.server.handler.Refusal;
@@ -118,7 +118,8 @@ public final class ShareGroupHeartbeatHandler
                 request.groupId(), uninitialized, reply.account(), key -> ShareState.NO_OFFSET);
         if (!isRepeated) {
           isRepeated = true;
-          Callbacks.onComplete(created, (errors, fault) -> tell(result.memberEpoch(), null));
+          RequestTask.onComplete(
+              reply, created, (errors, fault) -> tell(result.memberEpoch(), null));
           return;
         }
         // The share coordinator may still be loading. The next heartbeat comes soon and sees more.

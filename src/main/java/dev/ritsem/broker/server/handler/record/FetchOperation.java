@@ -19,6 +19,7 @@ import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.ClientAddress;
 import dev.ritsem.broker.server.handler.ColdReads;
@@ -153,7 +154,18 @@ final class FetchOperation implements Runnable {
           wanted.fetchOffset(),
           Math.min(wanted.maxBytes(), responseBytesMax));
     }
-    coldReads.then(() -> turns.take(this::begin));
+    coldReads.then(() -> inTurn(this::begin));
+  }
+
+  private void inTurn(Runnable reading) {
+    turns.take(() -> RequestTask.guard(reply, reading, this::giveUp));
+  }
+
+  private void giveUp() {
+    if (!ended) {
+      end();
+      releaseParts();
+    }
   }
 
   private void begin() {
@@ -170,7 +182,7 @@ final class FetchOperation implements Runnable {
     deadline =
         connection
             .eventLoop()
-            .schedule(() -> turns.take(this::onDeadline), maxWaitMs, TimeUnit.MILLISECONDS);
+            .schedule(() -> inTurn(this::onDeadline), maxWaitMs, TimeUnit.MILLISECONDS);
     connection.onClose(onClose);
     if (!ended) {
       await();
@@ -187,7 +199,7 @@ final class FetchOperation implements Runnable {
   /** Looks again, on the event loop. */
   @Override
   public void run() {
-    turns.take(this::readAgain);
+    inTurn(this::readAgain);
   }
 
   private void readAgain() {

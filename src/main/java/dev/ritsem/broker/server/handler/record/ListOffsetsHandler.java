@@ -152,7 +152,8 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
       } else if (waiting.isEmpty()) {
         reply.send(response);
       } else {
-        Callbacks.logFailure(
+        RequestTask.closeOnFailure(
+            reply,
             CompletableFuture.allOf(waiting.toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> reply.send(response)));
       }

@@ -4,7 +4,6 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.HeapSize;
@@ -20,6 +19,7 @@ import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.delivery.DelayedDelivery;
 import dev.ritsem.broker.server.delivery.DeliveryRules;
 import dev.ritsem.broker.server.handler.KeyedResults;
@@ -606,7 +606,8 @@ final class ProduceOperation {
       String message = rejection.getMessage();
       CompletableFuture<Void> confirmed =
           claim == null ? CompletableFuture.completedFuture(null) : confirmation.confirm(claim);
-      Callbacks.onComplete(
+      RequestTask.onComplete(
+          reply,
           confirmed,
           (nothing, failure) -> {
             if (failure == null) {

@@ -2,11 +2,11 @@ package dev.ritsem.broker.server.handler.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.ShareVersion;
 import dev.ritsem.broker.server.handler.TopicPermissions;
@@ -90,7 +90,8 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
         PartitionData part = new PartitionData().setPartitionIndex(partition.partitionIndex());
         answer.partitions().add(part);
         open.incrementAndGet();
-        Callbacks.logFailure(
+        RequestTask.closeOnFailure(
+            reply,
             acknowledgements
                 .apply(
                     new SharePartitionKey(

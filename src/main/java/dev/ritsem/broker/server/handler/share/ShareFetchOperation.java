@@ -2,7 +2,6 @@ package dev.ritsem.broker.server.handler.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.log.disk.LogIoException;
@@ -11,6 +10,7 @@ import dev.ritsem.broker.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.ClientAddress;
 import dev.ritsem.broker.server.handler.ColdReads;
@@ -167,7 +167,7 @@ final class ShareFetchOperation {
           coldReads.addIfCold(share.partition(), share.nextFetchOffset(), maxBytes);
         }
       }
-      coldReads.then(() -> turns.take(this::begin));
+      coldReads.then(() -> inTurn(this::begin));
     }
   }
 
@@ -186,7 +186,8 @@ final class ShareFetchOperation {
 
   private void acknowledge(SharePartitionKey key, FetchPartition partition) {
     openAcknowledgements++;
-    Callbacks.logFailure(
+    RequestTask.closeOnFailure(
+        reply,
         parts
             .acknowledgements()
             .apply(
@@ -211,6 +212,18 @@ final class ShareFetchOperation {
                 context.connection().eventLoop()));
   }
 
+  private void inTurn(Runnable reading) {
+    turns.take(() -> RequestTask.guard(reply, reading, this::giveUp));
+  }
+
+  private void giveUp() {
+    if (!isEnded) {
+      isEnded = true;
+      fetched();
+      answers.values().forEach(answer -> WireRecords.release(answer.records()));
+    }
+  }
+
   private void begin() {
     if (request.shareSessionEpoch() == ShareSessions.OPEN_EPOCH && !isOutgrown()) {
       // The first response of a session names all its partitions, as in Kafka.
@@ -230,8 +243,7 @@ final class ShareFetchOperation {
           context
               .connection()
               .eventLoop()
-              .schedule(
-                  () -> turns.take(this::readAtEnd), request.maxWaitMs(), TimeUnit.MILLISECONDS);
+              .schedule(() -> inTurn(this::readAtEnd), request.maxWaitMs(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -259,7 +271,7 @@ final class ShareFetchOperation {
   /** Records may have become available; called on any thread. */
   private void wake() {
     if (woken.compareAndSet(false, true)) {
-      context.connection().eventLoop().execute(() -> turns.take(this::readAgain));
+      context.connection().eventLoop().execute(() -> inTurn(this::readAgain));
     }
   }
 

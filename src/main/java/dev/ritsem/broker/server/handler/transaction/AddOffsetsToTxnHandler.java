@@ -3,7 +3,6 @@ package dev.ritsem.broker.server.handler.transaction;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicPartition;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.transaction.AddPartitions;
@@ -11,6 +10,7 @@ import dev.ritsem.broker.coordinator.transaction.TransactionCoordinator;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.Refusal;
 import java.util.Set;
@@ -53,7 +53,8 @@ public final class AddOffsetsToTxnHandler implements RequestHandler<AddOffsetsTo
         .require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId());
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     short version = context.version();
-    Callbacks.onComplete(
+    RequestTask.onComplete(
+        reply,
         groupCoordinators.locate(request.groupId()),
         (broker, failure) -> {
           if (broker == null) {

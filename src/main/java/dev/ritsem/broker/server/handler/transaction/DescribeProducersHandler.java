@@ -2,12 +2,12 @@ package dev.ritsem.broker.server.handler.transaction;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.metadata.topic.TopicNames;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.Refusal;
 import dev.ritsem.broker.server.handler.ResponseParts;
@@ -62,7 +62,7 @@ public final class DescribeProducersHandler
       Set<Integer> ofTopic = seen.computeIfAbsent(part.topic(), first -> new HashSet<>());
       // The response may be large, so a partition is described once per request.
       if (ofTopic.add(part.answer().partitionIndex())) {
-        describe(part, place, described, permissions);
+        describe(part, place, described, permissions, reply);
       } else {
         refuse(part, new Refusal(ErrorCode.INVALID_REQUEST, null));
         described.put(place, part);
@@ -71,11 +71,16 @@ public final class DescribeProducersHandler
   }
 
   private void describe(
-      Part part, int place, ResponseParts<Part> described, TopicPermissions permissions) {
+      Part part,
+      int place,
+      ResponseParts<Part> described,
+      TopicPermissions permissions,
+      Reply reply) {
     try {
       TopicNames.validate(part.topic());
       permissions.require(part.topic());
-      Callbacks.onComplete(
+      RequestTask.onComplete(
+          reply,
           partitions.byName(part.topic(), part.answer().partitionIndex()).producers(),
           (producers, failure) -> {
             if (producers == null) {

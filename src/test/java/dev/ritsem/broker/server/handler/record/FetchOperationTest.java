@@ -337,6 +337,24 @@ class FetchOperationTest {
   }
 
   @Test
+  void aFailureInALaterTurnClosesTheConnection() {
+    // Makes the client slow.
+    var unused = fetchSlowly(1, 0);
+    Replaced.Method broken =
+        all -> {
+          throw new StackOverflowError("on purpose");
+        };
+    Connection connection =
+        Replaced.methods(Connection.class, new ClosableConnection(), Map.of("onClose", broken));
+    CompletableFuture<?> response = fetchSlowly(1, 1, connection);
+    assertThat(response).isNotDone();
+
+    loop.runScheduled();
+
+    assertThat(response).isCompletedExceptionally();
+  }
+
+  @Test
   void aRequestThatHasEndedIsNotKeptForItsTurn() {
     // Makes the client slow.
     var unused = fetchSlowly(1, 0);

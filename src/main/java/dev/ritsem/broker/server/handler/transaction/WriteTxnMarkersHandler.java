@@ -3,11 +3,11 @@ package dev.ritsem.broker.server.handler.transaction;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.TransactionEnd;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.TransactionEnds;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.handler.RequestDeadline;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +49,6 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
 
   @Override
   public void handle(WriteTxnMarkersRequestData request, RequestContext context, Reply reply) {
-    if (!context.access().allowsQuietlyOnCluster(AclOperation.ALTER)) {
-      context.access().requireOnCluster(AclOperation.CLUSTER_ACTION);
-    }
     WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
     List<Part> parts = new ArrayList<>();
     for (WritableTxnMarker marker : request.markers()) {
@@ -70,7 +67,15 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
         }
       }
     }
-    new Writing(parts, context, () -> reply.send(response)).run();
+    if (context.access().allowsQuietlyOnCluster(AclOperation.ALTER)
+        || context.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
+      new Writing(parts, context, reply, response).run();
+    } else {
+      // Kafka's own response to a refusal takes minutes for topics whose names have equal hashes.
+      parts.forEach(
+          part -> part.answer().setErrorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()));
+      reply.send(response);
+    }
   }
 
   /** One marker in one partition. */
@@ -102,23 +107,29 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
   private final class Writing {
     private final List<Part> parts;
     private final RequestContext context;
-    private final Runnable done;
+    private final Reply reply;
+    private final WriteTxnMarkersResponseData response;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger unfinished;
 
     /** Markers that may start now. The thread that raises it from 0 starts them. */
     private final AtomicInteger room = new AtomicInteger();
 
-    Writing(List<Part> parts, RequestContext context, Runnable done) {
+    Writing(
+        List<Part> parts,
+        RequestContext context,
+        Reply reply,
+        WriteTxnMarkersResponseData response) {
       this.parts = parts;
       this.context = context;
-      this.done = done;
+      this.reply = reply;
+      this.response = response;
       this.unfinished = new AtomicInteger(parts.size());
     }
 
     void run() {
       if (parts.isEmpty()) {
-        done.run();
+        reply.send(response);
       } else {
         addRoom(Math.min(UNDER_WAY_MAX, parts.size()));
       }
@@ -138,13 +149,14 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
     }
 
     private void start(Part part) {
-      Callbacks.onComplete(
+      RequestTask.onComplete(
+          reply,
           write(part, context),
           (error, fault) -> {
             ErrorCode result = error == null ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
             part.answer().setErrorCode(result.code());
             if (unfinished.decrementAndGet() == 0) {
-              done.run();
+              reply.send(response);
             } else {
               addRoom(1);
             }

@@ -9,7 +9,9 @@ import dev.ritsem.base.TransactionEnd;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
+import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.broker.server.handler.ScriptedAuthorizer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -86,6 +88,33 @@ class WriteTxnMarkersHandlerTest {
             tuple(7L, "a", 1, ErrorCode.NONE),
             tuple(7L, "b", 7, ErrorCode.TRANSACTION_COORDINATOR_FENCED),
             tuple(8L, "a", 1, ErrorCode.NONE));
+  }
+
+  /** Kafka's own response merges them in a hash map, which is slow if names have equal hashes. */
+  @Test
+  void aRefusalListsThePartitionsAsTheRequestDoes() {
+    ScriptedAuthorizer.allow(permission -> false);
+    try {
+      WriteTxnMarkersResponseData response =
+          HandlerCalls.call(
+              handler,
+              1,
+              new WriteTxnMarkersRequestData()
+                  .setMarkers(
+                      List.of(marker(7, 2).setTopics(List.of(topic("b", 0, 0), topic("a", 1))))),
+              WriteTxnMarkersResponseData.class,
+              new HandlerCalls.SomeConnection(
+                  "PLAINTEXT", null, RequestServices.NONE.with(new ScriptedAuthorizer())));
+
+      assertThat(answers(response))
+          .containsExactly(
+              tuple(7L, "b", 0, ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
+              tuple(7L, "b", 0, ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
+              tuple(7L, "a", 1, ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
+      assertThat(ends).isEmpty();
+    } finally {
+      ScriptedAuthorizer.allow(permission -> true);
+    }
   }
 
   @Test

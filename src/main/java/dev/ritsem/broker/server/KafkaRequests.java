@@ -1,8 +1,12 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import java.lang.reflect.Constructor;
+import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,11 +46,25 @@ public final class KafkaRequests {
    * @throws InvalidRequestException if that class rejects it; the connection is closed then
    */
   public static AbstractRequest parse(RequestContext context, ApiMessage request) {
+    // These classes quote all elements if one is invalid, so each is checked alone first.
+    if (request instanceof CreateAclsRequestData acls) {
+      acls.creations()
+          .forEach(
+              one -> construct(context, new CreateAclsRequestData().setCreations(List.of(one))));
+    } else if (request instanceof DeleteAclsRequestData acls) {
+      acls.filters()
+          .forEach(one -> construct(context, new DeleteAclsRequestData().setFilters(List.of(one))));
+    }
+    return construct(context, request);
+  }
+
+  private static AbstractRequest construct(RequestContext context, ApiMessage request) {
     try {
       return CONSTRUCTORS.get(request.getClass()).newInstance(request, context.version());
     } catch (ReflectiveOperationException e) {
       if (e.getCause() instanceof IllegalArgumentException invalid) {
-        throw new InvalidRequestException(String.valueOf(invalid.getMessage()), e);
+        throw new InvalidRequestException(
+            ClientNames.kept(String.valueOf(invalid.getMessage())), e);
       }
       throw e.getCause() instanceof RuntimeException thrown
           ? thrown

@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.OperationType;
@@ -84,7 +85,9 @@ final class BrokerConfigChanges {
             .filter(key -> settings.find(key) == null)
             .toList();
     if (!unknown.isEmpty()) {
-      throw WireException.invalidRequest("Cannot update these configs dynamically: " + unknown);
+      throw WireException.invalidRequest(
+          "Cannot update these configs dynamically: [%s]"
+              .formatted(ClientNames.quoted(", ", unknown)));
     }
     if (alteration.broker() == null) {
       checkForAllBrokers(operations);

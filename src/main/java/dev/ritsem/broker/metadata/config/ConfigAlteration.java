@@ -2,6 +2,7 @@ package dev.ritsem.broker.metadata.config;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.metadata.controller.DuplicateNames;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -62,7 +63,7 @@ public record ConfigAlteration(String topic, List<ConfigOperation> operations, b
       if (!withoutValue.isEmpty()) {
         throw new WireException(
             ErrorCode.INVALID_REQUEST,
-            "Null value not supported for : " + String.join(",", withoutValue));
+            "Null value not supported for : " + ClientNames.quoted(",", withoutValue));
       }
     }
 

@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.log.config.KeyIndexRules;
 import dev.ritsem.broker.metadata.controller.ControllerResult;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
@@ -177,7 +178,7 @@ final class TopicCreation {
     if (!withoutValue.isEmpty()) {
       throw new WireException(
           ErrorCode.INVALID_CONFIG,
-          "Null value not supported for topic configs: " + String.join(",", withoutValue));
+          "Null value not supported for topic configs: " + ClientNames.quoted(",", withoutValue));
     }
     configRules.validate(given);
     return given;

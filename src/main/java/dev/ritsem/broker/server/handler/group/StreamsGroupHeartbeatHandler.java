@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.group;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.record.AssignedTasks;
 import dev.ritsem.broker.coordinator.group.record.StreamsGroupEvent;
@@ -139,7 +140,7 @@ public final class StreamsGroupHeartbeatHandler
   private static void refuseIf(List<String> wrong, String message) {
     if (!wrong.isEmpty()) {
       throw new WireException(
-          ErrorCode.STREAMS_INVALID_TOPOLOGY, message.formatted(String.join(",", wrong)));
+          ErrorCode.STREAMS_INVALID_TOPOLOGY, message.formatted(ClientNames.quoted(",", wrong)));
     }
   }
 

@@ -26,8 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.Status;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -42,6 +44,21 @@ class StreamsGroupHeartbeatHandlerTest {
           new MemberConnections(groups.coordinator()),
           new InternalTopicCreation(CoreController.ofBrokers(1), new ManualClock(0)),
           () -> true);
+
+  @Test
+  void anErrorQuotesTheBeginningsOfAFewInvalidTopics() {
+    List<String> names = IntStream.range(0, 25).mapToObj(i -> i + "?".repeat(1_000)).toList();
+    Topology topology =
+        new Topology().setSubtopologies(List.of(new Subtopology().setSourceTopics(names)));
+
+    String message =
+        HandlerCalls.call(
+                handler, 0, beat().setTopology(topology), StreamsGroupHeartbeatResponseData.class)
+            .errorMessage();
+
+    assertThat(message.length()).isLessThan(2_600);
+    assertThat(message).endsWith("? and 15 more are not valid topic names.");
+  }
 
   @Test
   void offsetsOfNegativePartitionsAreIgnored() {

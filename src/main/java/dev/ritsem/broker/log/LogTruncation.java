@@ -98,7 +98,7 @@ final class LogTruncation {
       throw log.breakDown("a truncation could not begin", e);
     }
     log.hideFrom(offset);
-    flusher.truncated(offset, chain.firstBase());
+    flusher.truncated(offset, chain.baseOfSegmentBefore(offset));
   }
 
   /** A cut in a damaged range takes the earlier records of that range, which may be committed. */
@@ -168,13 +168,13 @@ final class LogTruncation {
         derived.truncateTo(firstRemoved);
       }
       long endOffset = change.run();
-      flusher.truncated(endOffset, chain.firstBase());
+      flusher.truncated(endOffset, chain.baseOfSegmentBefore(endOffset));
       epochs.truncateTo(endOffset);
       log.copyMark().truncatedTo(endOffset);
       replayProducers(endOffset);
       log.truncated(nextLogStartOffset, endOffset);
       // A flush that began since may still have used the longer view.
-      flusher.truncated(endOffset, chain.firstBase());
+      flusher.truncated(endOffset, chain.baseOfSegmentBefore(endOffset));
       log.integrity().truncatingFrom(Long.MAX_VALUE);
     } catch (IOException e) {
       throw log.breakDown("a truncation did not complete", e);

@@ -124,6 +124,11 @@ final class SegmentChain {
     return segments.get(0).baseOffset();
   }
 
+  /** The base of the segment before the one with an offset; {@link #firstBase} if there is none. */
+  long baseOfSegmentBefore(long offset) {
+    return segments.get(Math.max(0, floor(offset) - 1)).baseOffset();
+  }
+
   long sizeInBytes() {
     return closedBytes + active().sizeInBytes();
   }

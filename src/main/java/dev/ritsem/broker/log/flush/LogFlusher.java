@@ -91,18 +91,24 @@ public final class LogFlusher {
 
   /** See {@link Log#endOfFlushStep}. */
   public long endOfStep(PublishedView now, int closedSegmentsMax) {
-    // After a truncation all segments are forced again, but that is quick below the recovery point.
+    // After a truncation one segment below the recovery point is forced again, which is quick.
     int next = now.floor(Math.max(closedUpTo(), recoveryPoint())) + closedSegmentsMax;
     return next < now.segments().size() - 1
         ? now.segments().get(next).baseOffset()
         : Long.MAX_VALUE;
   }
 
-  /** The log was truncated: lowers the flushed offsets. */
-  public synchronized void truncated(long logEndOffset, long firstBase) {
+  /**
+   * The log was truncated: lowers the flushed offsets. Segments before the one that was cut have
+   * not changed, and snapshots that the truncation has written are durable.
+   *
+   * @param baseBeforeCut base of the segment before the one that was cut, if there is one: a flush
+   *     that ran meanwhile may have skipped the snapshot between the two
+   */
+  public synchronized void truncated(long logEndOffset, long baseBeforeCut) {
     truncations++;
     recoveryPoint = Math.min(recoveryPoint, logEndOffset);
-    closedUpTo = firstBase;
+    closedUpTo = Math.min(closedUpTo, baseBeforeCut);
     namesForcedUpTo = -1;
   }
 

@@ -235,35 +235,38 @@ final class TieredLog implements RemoteLog {
   }
 
   @Override
-  public CompletionStage<Void> fetch(long offset, int maxBytes) {
+  public CompletionStage<Void> fetch(long offset, int maxBytes, boolean readCommitted) {
     int waitMs = waitMsMax.getAsInt();
     long untilNanos = reader.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
-    return reader.awaitAtMost(fetchUntil(offset, untilNanos), waitMs);
+    return reader.awaitAtMost(
+        readCommitted ? fetchUntil(offset, untilNanos) : fetchOnce(offset), waitMs);
   }
 
   /** A search for aborted transactions takes further steps while the request waits. */
   private CompletableFuture<Void> fetchUntil(long offset, long untilNanos) {
+    CompletableFuture<Void> ended = fetchOnce(offset);
+    return ended.thenCompose(
+        done ->
+            isSearchingAborted(offset) && reader.nanoTime() - untilNanos < 0
+                ? fetchUntil(offset, untilNanos)
+                : ended);
+  }
+
+  private CompletableFuture<Void> fetchOnce(long offset) {
     RemoteSegments known = segments;
     RemoteLogSegmentMetadata segment = known == null ? null : known.find(offset).orElse(null);
     if (known == null || segment == null) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> download = reader.fetch(this::loaded, segment, offset);
-    CompletableFuture<Void> ended =
-        download.handle(
-            (part, failure) -> {
-              if (failure != null) {
-                updateDamage();
-              }
-              lastFailure =
-                  failure == null ? null : new Failure(offset, CompletionCause.of(failure));
-              return (Void) null;
-            });
-    return ended.thenCompose(
-        done ->
-            isSearchingAborted(offset) && reader.nanoTime() - untilNanos < 0
-                ? fetchUntil(offset, untilNanos)
-                : ended);
+    return download.handle(
+        (part, failure) -> {
+          if (failure != null) {
+            updateDamage();
+          }
+          lastFailure = failure == null ? null : new Failure(offset, CompletionCause.of(failure));
+          return (Void) null;
+        });
   }
 
   @Override

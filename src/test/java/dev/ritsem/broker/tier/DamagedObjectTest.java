@@ -204,7 +204,7 @@ class DamagedObjectTest extends TieredPartitionInMemory {
   @Test
   void aPrefetchDoesNotEvictThePartThatItsConsumerIsAboutToRead() throws Exception {
     assertThat(read(log, 0).hasRemaining()).isTrue();
-    log.view().remote().fetch(30, 1_000).toCompletableFuture().join();
+    log.view().remote().fetch(30, 1_000, true).toCompletableFuture().join();
 
     assertThat(read(log, 1).hasRemaining()).isTrue();
   }

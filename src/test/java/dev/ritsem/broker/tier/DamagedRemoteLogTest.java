@@ -74,7 +74,7 @@ class DamagedRemoteLogTest extends TieredPartitionInMemory {
   }
 
   private static void readOrFail(Log log, long offset) {
-    log.view().remote().fetch(offset, 1_000).toCompletableFuture().join();
+    log.view().remote().fetch(offset, 1_000, true).toCompletableFuture().join();
     try {
       LogRead read = log.view().read(offset, 1_000, true, log.view().logEndOffset());
       ByteBuffer batches = read.records().toByteBuffer();

@@ -177,7 +177,7 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
     work(lead(log, 1));
 
     assertThat(log.applyRetention()).isEqualTo(2);
-    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+    log.view().remote().fetch(0, 1_000, true).toCompletableFuture().join();
     assertThat(log.view().abortedTransactions(0, 1))
         .containsExactly(new AbortedTransaction(PRODUCER, 0, 1, 2));
     log.abandon();
@@ -222,7 +222,7 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
         evictAll(cache);
       }
       long before = clock.nowMs();
-      log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+      log.view().remote().fetch(0, 1_000, true).toCompletableFuture().join();
       assertThat(clock.nowMs() - before).isEqualTo(1_000);
     }
 
@@ -242,16 +242,32 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
     remote.delayIndexes(clock, 250);
     long before = clock.nowMs();
 
-    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+    log.view().remote().fetch(0, 1_000, true).toCompletableFuture().join();
 
     assertThat(clock.nowMs() - before).isEqualTo(1_000);
     assertThat(hasRecords(log, /* readCommitted= */ true)).isFalse();
     assertThat(hasRecords(log, /* readCommitted= */ false)).isTrue();
 
-    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+    log.view().remote().fetch(0, 1_000, true).toCompletableFuture().join();
 
     assertThat(hasRecords(log, /* readCommitted= */ true)).isTrue();
     assertThat(log.view().abortedTransactions(0, 3)).hasSize(2);
+    log.abandon();
+  }
+
+  @Test
+  void otherReadersDoNotWaitForFurtherStepsOfTheSearch(@TempDir Path directory) throws Exception {
+    Log log = withDistantMarker(directory, 5);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(6);
+    remote.segments().forEach(indexes::forget);
+    remote.delayIndexes(clock, 250);
+    long before = clock.nowMs();
+
+    log.view().remote().fetch(0, 1_000, /* readCommitted= */ false).toCompletableFuture().join();
+
+    assertThat(clock.nowMs() - before).isLessThan(1_000);
+    assertThat(hasRecords(log, /* readCommitted= */ false)).isTrue();
     log.abandon();
   }
 
@@ -262,7 +278,7 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
     assertThat(log.applyRetention()).isEqualTo(6);
     remote.segments().forEach(indexes::forget);
     remote.delayIndexes(clock, 1_000);
-    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+    log.view().remote().fetch(0, 1_000, true).toCompletableFuture().join();
     remote.lose(remote.segments().get(1));
 
     assertThatThrownBy(() -> abortedAtTheStart(log)).isInstanceOf(WireException.class);
@@ -326,7 +342,7 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
   }
 
   private static int abortedAtTheStart(Log log) {
-    log.view().remote().fetch(0, 1_000).toCompletableFuture().join();
+    log.view().remote().fetch(0, 1_000, true).toCompletableFuture().join();
     return log.view().abortedTransactions(0, 1).size();
   }
 }

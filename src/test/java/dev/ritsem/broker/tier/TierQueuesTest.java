@@ -257,7 +257,7 @@ class TierQueuesTest extends TieredPartitionInMemory {
     TieredLog tiered = (TieredLog) log.view().remote();
     WeakReference<?> before = new WeakReference<>(tiered.loaded());
     var search = tiered.firstAtOrAfter(1, new OffsetRange(0, 1), 60_000);
-    var download = tiered.fetch(0, 1_000);
+    var download = tiered.fetch(0, 1_000, true);
     var producers = tiered.producersBefore(1);
 
     tiered.changed(remote.segments(), log.view());
@@ -271,7 +271,7 @@ class TierQueuesTest extends TieredPartitionInMemory {
   void noMoreDownloadsRunThanFindMemory() {
     Log log = uploaded("orders");
 
-    remote.segments().forEach(one -> log.view().remote().fetch(one.startOffset(), 1_000));
+    remote.segments().forEach(one -> log.view().remote().fetch(one.startOffset(), 1_000, true));
 
     assertThat(tasks).hasSizeBetween(1, 2);
   }

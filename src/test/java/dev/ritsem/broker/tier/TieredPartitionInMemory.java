@@ -187,7 +187,7 @@ abstract class TieredPartitionInMemory {
 
   /** Reads batches from the remote storage as a fetch request does. */
   static ByteBuffer read(Log log, long offset) throws IOException {
-    log.view().remote().fetch(offset, 1_000).toCompletableFuture().join();
+    log.view().remote().fetch(offset, 1_000, true).toCompletableFuture().join();
     LogRead read = log.view().read(offset, 1_000, true, log.view().logEndOffset());
     ByteBuffer batches = read.records().toByteBuffer();
     read.records().release();
@@ -200,7 +200,7 @@ abstract class TieredPartitionInMemory {
     long offset = log.view().logStartOffset();
     while (offset < log.view().logEndOffset()) {
       if (offset < log.view().localLogStartOffset()) {
-        log.view().remote().fetch(offset, 1_000).toCompletableFuture().join();
+        log.view().remote().fetch(offset, 1_000, true).toCompletableFuture().join();
       }
       LogRead read = log.view().read(offset, 1_000, true, log.view().logEndOffset());
       ByteBuffer batches = read.records().toByteBuffer();

@@ -55,8 +55,12 @@ public interface RemoteLog {
    */
   LogRead read(long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset);
 
-  /** Downloads records for {@link #read}; completes when that can return some, or fails. */
-  CompletionStage<Void> fetch(long offset, int maxBytes);
+  /**
+   * Downloads records for {@link #read}; completes when that can return some, or fails.
+   *
+   * @param readCommitted whether to wait for {@link #abortedTransactions} too
+   */
+  CompletionStage<Void> fetch(long offset, int maxBytes, boolean readCommitted);
 
   /**
    * The aborted transactions that overlap a range.
@@ -151,7 +155,7 @@ public interface RemoteLog {
     }
 
     @Override
-    public CompletionStage<Void> fetch(long offset, int maxBytes) {
+    public CompletionStage<Void> fetch(long offset, int maxBytes, boolean readCommitted) {
       return CompletableFuture.completedFuture(null);
     }
 

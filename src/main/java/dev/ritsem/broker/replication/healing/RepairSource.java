@@ -101,7 +101,7 @@ sealed interface RepairSource {
     public CompletableFuture<ByteBuffer> read(long offset) {
       // The tier reports its own failures.
       return remote
-          .fetch(offset, READ_BYTES)
+          .fetch(offset, READ_BYTES, /* readCommitted= */ false)
           .thenApply(fetched -> downloaded(offset))
           .exceptionally(failure -> nothing())
           .toCompletableFuture();

@@ -40,7 +40,7 @@ final class BatchReplay {
     long start = Math.max(offset, log.logStartOffset());
     CompletionStage<Void> available =
         start < log.localLogStartOffset()
-            ? log.remote().fetch(start, DOWNLOAD_BYTES)
+            ? log.remote().fetch(start, DOWNLOAD_BYTES, /* readCommitted= */ false)
             : CompletableFuture.completedStage(null);
     return available.thenApplyAsync(downloaded -> readAvailable(start, end, mayGoOn), blocking);
   }

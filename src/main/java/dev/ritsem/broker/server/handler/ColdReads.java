@@ -63,7 +63,8 @@ public final class ColdReads {
   }
 
   /** Adds a partition of the request if reading it may block. */
-  public void addIfCold(@Nullable Partition partition, long offset, int maxBytes) {
+  public void addIfCold(
+      @Nullable Partition partition, long offset, int maxBytes, boolean readCommitted) {
     LogView view = partition == null ? null : partition.view().log();
     if (partition == null || view == null) {
       return;
@@ -75,7 +76,7 @@ public final class ColdReads {
     }
     int bytes = Math.max(0, Math.min(maxBytes, BYTES_MAX));
     if (offset >= view.logStartOffset() && offset < view.localLogStartOffset()) {
-      downloads.add(view.remote().fetch(offset, bytes).toCompletableFuture());
+      downloads.add(view.remote().fetch(offset, bytes, readCommitted).toCompletableFuture());
     } else if (view.mayBlock(offset)) {
       wanted.add(new ColdRead(partition, offset, bytes));
     }

@@ -167,7 +167,7 @@ public final class DeadLetterQueue {
   private static CompletionStage<Integer> download(Partition source, long offset) {
     LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
     return log.remote()
-        .fetch(offset, 1)
+        .fetch(offset, 1, /* readCommitted= */ false)
         .thenApply(
             downloaded -> {
               LogRead read = log.read(offset, 1, true, log.highWatermark());

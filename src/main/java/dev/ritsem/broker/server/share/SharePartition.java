@@ -170,6 +170,10 @@ public final class SharePartition {
     return partition;
   }
 
+  public boolean readsCommitted() {
+    return parts.values().readsCommitted(key.groupId());
+  }
+
   /** Where the next fetch reads; 0 while the state is loaded. */
   public synchronized long nextFetchOffset() {
     return core == null ? 0 : core.nextFetchOffset();
@@ -373,7 +377,7 @@ public final class SharePartition {
       SharePartitionCore from, LogView log, AcquireRequest request, int maxBytes, int minBytes) {
     from.limits(parts.values().limits(key.groupId()));
     from.logStartsAt(log.logStartOffset());
-    boolean committed = parts.values().readsCommitted(key.groupId());
+    boolean committed = readsCommitted();
     long end = committed ? log.lastStableOffset() : log.highWatermark();
     DecompressedBytes decompressed = new DecompressedBytes();
     long first = from.nextFetchOffset();
@@ -453,8 +457,7 @@ public final class SharePartition {
     Waiter forLog =
         seen.readableEnd() < 0
             ? () -> {}
-            : partition.awaitProgress(
-                seen.readableEnd(), parts.values().readsCommitted(key.groupId()), listener);
+            : partition.awaitProgress(seen.readableEnd(), readsCommitted(), listener);
     return () -> {
       forLog.cancel();
       synchronized (this) {

@@ -86,7 +86,7 @@ class LogTieringTest extends LogFixture {
     }
 
     @Override
-    public CompletionStage<Void> fetch(long offset, int maxBytes) {
+    public CompletionStage<Void> fetch(long offset, int maxBytes, boolean readCommitted) {
       return CompletableFuture.completedFuture(null);
     }
 

@@ -60,7 +60,7 @@ class ColdReadsTest {
           done.add(name);
         };
     List<Partition> all = Stream.generate(() -> partition(true, read)).limit(count).toList();
-    all.forEach(partition -> to.addIfCold(partition, 5, 100));
+    all.forEach(partition -> to.addIfCold(partition, 5, 100, false));
     return all;
   }
 
@@ -118,8 +118,8 @@ class ColdReadsTest {
 
   @Test
   void readsFromThePageCacheContinueImmediately() {
-    reads.addIfCold(partition(false, () -> done.add("read ahead")), 5, 100);
-    reads.addIfCold(null, 5, 100);
+    reads.addIfCold(partition(false, () -> done.add("read ahead")), 5, 100, false);
+    reads.addIfCold(null, 5, 100, false);
 
     reads.then(() -> done.add("next"));
 
@@ -129,7 +129,7 @@ class ColdReadsTest {
 
   @Test
   void othersAreReadAheadOnAnotherThreadAndContinueOnTheEventLoop() {
-    reads.addIfCold(partition(true, () -> done.add("read ahead")), 5, 100);
+    reads.addIfCold(partition(true, () -> done.add("read ahead")), 5, 100, false);
 
     reads.then(() -> done.add("next"));
     assertThat(done).isEmpty();
@@ -143,7 +143,7 @@ class ColdReadsTest {
   @Test
   void aWaitingReadKeepsNoViewOfTheLog() {
     Partition[] current = {partition(true, () -> done.add("old view"))};
-    reads.addIfCold(proxy(Partition.class, name -> current[0].view()), 5, 100);
+    reads.addIfCold(proxy(Partition.class, name -> current[0].view()), 5, 100, false);
     reads.then(() -> {});
 
     current[0] = partition(true, () -> done.add("new view"));
@@ -161,7 +161,8 @@ class ColdReadsTest {
               throw new LogIoException("read ahead", Path.of("x"), new IOException("broken"));
             }),
         5,
-        100);
+        100,
+        false);
 
     reads.then(() -> done.add("next"));
     blocking.remove().run();
@@ -185,7 +186,7 @@ class ColdReadsTest {
                   case "opening" -> null;
                   default -> remote;
                 });
-    reads.addIfCold(partition(log), 5, 100);
+    reads.addIfCold(partition(log), 5, 100, false);
 
     reads.then(() -> done.add("next"));
     assertThat(loop).isEmpty();

@@ -152,7 +152,8 @@ final class FetchOperation implements Runnable {
       coldReads.addIfCold(
           partitionOf(wanted.key()),
           wanted.fetchOffset(),
-          Math.min(wanted.maxBytes(), responseBytesMax));
+          Math.min(wanted.maxBytes(), responseBytesMax),
+          readCommitted);
     }
     coldReads.then(() -> inTurn(this::begin));
   }

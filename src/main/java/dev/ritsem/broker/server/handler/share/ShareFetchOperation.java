@@ -164,7 +164,8 @@ final class ShareFetchOperation {
       for (SharePartitionKey key : session.partitions()) {
         SharePartition share = parts.shares().find(key);
         if (share != null) {
-          coldReads.addIfCold(share.partition(), share.nextFetchOffset(), maxBytes);
+          coldReads.addIfCold(
+              share.partition(), share.nextFetchOffset(), maxBytes, share.readsCommitted());
         }
       }
       coldReads.then(() -> inTurn(this::begin));

@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
@@ -36,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -367,13 +369,15 @@ public final class TieredStorage {
   // A plugin may throw anything.
   private void deleteSlice(Deleted partition, int failures) {
     try {
-      boolean hasMore =
-          transfer.deleteSlice(
-              transfer.mark(
-                  TieredPartition.known(
-                      parts.metadata(), partition.name(), partition.tieredEpoch())));
+      List<RemoteLogSegmentMetadata> known =
+          TieredPartition.known(parts.metadata(), partition.name(), partition.tieredEpoch());
+      // A plugin's segments cannot be counted on the timer's thread.
+      int left = known.size();
+      threads.onTimer(() -> partition.charge().accept(left));
+      boolean hasMore = transfer.deleteSlice(transfer.mark(known));
       threads.onTimer(hasMore ? () -> delete(partition, 0) : () -> forget(partition));
-    } catch (Exception | LinkageError e) {
+    } catch (Throwable e) {
+      HeapExhaustion.report(e);
       if (failures == 0) {
         logger.warn(
             "{}: the remote segments of the deleted topic will be deleted later: {}",

@@ -31,10 +31,11 @@ import java.util.concurrent.RunnableScheduledFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,9 +162,8 @@ class TierQueuesTest extends TieredPartitionInMemory {
     assertThat(leader.chargedSegments).isZero();
   }
 
-  @Test
-  void aDeletionThatAPluginRefusesIsRepeatedEverMoreRarely() {
-    AtomicBoolean isDown = new AtomicBoolean();
+  /** Starts again with metadata of a plugin, whose listings fail while there is a failure. */
+  private void startWithPlugin(AtomicReference<@Nullable Throwable> failure) {
     checks.clear();
     storage =
         storageWith(
@@ -172,14 +172,59 @@ class TierQueuesTest extends TieredPartitionInMemory {
                     getClass().getClassLoader(),
                     new Class<?>[] {RemoteLogMetadataManager.class},
                     (proxy, method, arguments) -> {
-                      if (isDown.get() && method.getName().equals("listRemoteLogSegments")) {
-                        throw new RemoteStorageException("down");
+                      Throwable thrown = failure.get();
+                      if (thrown != null && method.getName().equals("listRemoteLogSegments")) {
+                        throw thrown;
                       }
                       return method.invoke(remote.metadata, arguments);
                     }));
     storage.start();
+  }
+
+  @Test
+  void theChargeOfADeletedTopicFallsAlsoIfAPluginHasTheMetadata() {
+    startWithPlugin(new AtomicReference<>());
     uploaded("orders");
-    isDown.set(true);
+    check();
+    LeaderOfLog leader = replicas.remove(0);
+    int segments = leader.chargedSegments;
+    check();
+
+    tasks.remove(0).run();
+    tasks.remove(0).run();
+
+    assertThat(leader.chargedSegments).isPositive().isLessThan(segments);
+    runTasks();
+    assertThat(leader.chargedSegments).isZero();
+  }
+
+  @Test
+  void aDeletionGoesOnAfterAnError() {
+    AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    startWithPlugin(failure);
+    uploaded("orders");
+    check();
+    failure.set(new StackOverflowError());
+    LeaderOfLog leader = replicas.remove(0);
+    byHand.getQueue().clear();
+    check();
+    runTasks();
+    assertThat(leader.chargedSegments).isPositive();
+
+    failure.set(null);
+    byHand.purge();
+    byHand.getQueue().element().run();
+    runTasks();
+
+    assertThat(leader.chargedSegments).isZero();
+  }
+
+  @Test
+  void aDeletionThatAPluginRefusesIsRepeatedEverMoreRarely() {
+    AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    startWithPlugin(failure);
+    uploaded("orders");
+    failure.set(new RemoteStorageException("down"));
     replicas.clear();
     byHand.getQueue().clear();
     check();
@@ -195,7 +240,7 @@ class TierQueuesTest extends TieredPartitionInMemory {
     }
 
     assertThat(pauses).as("in task intervals").containsExactly(1L, 2L, 4L, 8L, 16L, 20L, 20L);
-    isDown.set(false);
+    failure.set(null);
     runTasks();
     assertThat(remote.stored()).isEmpty();
   }

@@ -230,6 +230,11 @@ final class RemoteSegments {
     return gaps;
   }
 
+  /** That of the log when these were selected; earlier segments are left out. */
+  long logStartOffset() {
+    return notLocal.from();
+  }
+
   /** The first offset from a given one on that no segment has. */
   long firstUnknownFrom(long offset) {
     return known.firstAbsentFrom(offset);

@@ -106,9 +106,10 @@ final class RemoteTimeSearches {
       OffsetRange notLocal) {
     try {
       RemoteSegments segments = current.get();
-      Optional<TimestampAndOffset> found =
-          first(search, segments, current, timestampMs, notLocal.from());
-      long unknown = segments.firstUnknownFrom(notLocal.from());
+      // Retention may have dropped segments while the search waited.
+      long from = Math.max(notLocal.from(), segments.logStartOffset());
+      Optional<TimestampAndOffset> found = first(search, segments, current, timestampMs, from);
+      long unknown = segments.firstUnknownFrom(from);
       if (unknown < notLocal.to() && found.filter(one -> one.offset() < unknown).isEmpty()) {
         search.completeExceptionally(TieredLog.noSegmentWith(unknown));
       } else {

@@ -369,6 +369,18 @@ class TierQueuesTest extends TieredPartitionInMemory {
   }
 
   @Test
+  void aSearchBeginsLaterIfTheOldestSegmentExpiredMeanwhile() {
+    Log log = partlyLocal();
+    var search = log.view().offsetForTimestamp(Long.MAX_VALUE, 60_000, Runnable::run, log::view);
+    log.deleteRecordsBefore(remote.segments().get(1).startOffset());
+    ((TieredLog) log.view().remote()).changed(remote.segments(), log.view());
+
+    runTasks();
+
+    assertThat(search.toCompletableFuture().join()).isEmpty();
+  }
+
+  @Test
   void aSearchDoesNotPassRecordsThatLeftTheDiskMeanwhile() {
     Log log = partlyLocal();
     List<Runnable> local = new ArrayList<>();

@@ -51,7 +51,8 @@ final class RemoteBatchCache {
   private final AtomicLong largeCopyBytes = new AtomicLong();
 
   RemoteBatchCache(long bytesMax) {
-    this.bytesMax = Math.max(2L * PART_BYTES, bytesMax);
+    // Enough for two downloads at once.
+    this.bytesMax = Math.max(3L * PART_BYTES, bytesMax);
   }
 
   /**

@@ -38,6 +38,16 @@ class RemoteBatchCacheTest {
   }
 
   @Test
+  void theSmallestCacheHasMemoryForTwoDownloadsAndAResponse() throws IOException {
+    RemoteBatchCache smallest = new RemoteBatchCache(1);
+
+    assertThat(smallest.downloadsMax()).isEqualTo(2);
+    for (int i = 0; i < 3; i++) {
+      assertThat(smallest.allocate(1, null)).isNotNull();
+    }
+  }
+
+  @Test
   void responsesThatNoClientReadsStopNoDownload() throws IOException {
     List<RecordsSlice> unread = new ArrayList<>();
     List<ByteBuffer> before = new ArrayList<>();

@@ -153,7 +153,8 @@ public final class TierSettings {
       Setting.ofInt("remote.log.reader.threads", 10)
           .dynamic()
           .atLeast(1)
-          .documentation("Maximum number of concurrent reads from remote storage.")
+          .documentation(
+              "Maximum number of concurrent reads from remote storage. A small heap lowers it, but not below 2.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> READER_MAX_PENDING_TASKS =

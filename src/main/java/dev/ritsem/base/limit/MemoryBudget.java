@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * always succeeds: a replay must not fail. Code that is about to append more of it {@linkplain
  * #admit asks} first. An account may grow to four times the room that remains, so one alone gets
  * four fifths. Logs do not say who wrote a record, so replayed state belongs to {@link #NODE} and
- * counts against every account; a small account may grow all the same.
+ * counts against every account, like all state without a known author; a small account may grow all
+ * the same.
  *
  * <p>Followers may follow many leaders. So they say when they are {@linkplain #isShort short}, and
  * their leaders then admit state only for small accounts. The same holds while a follower is away
@@ -34,6 +35,15 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryBudget {
   /** The account of state whose author is not known. */
   public static final String NODE = "(replayed or replicated)";
+
+  /** The account of the segments that deliveries of delayed records begin. */
+  public static final String DELIVERIES = "(deliveries)";
+
+  /** The account of the groups of all delay topics. */
+  public static final String DELAY_POSITIONS = "(positions of delay topics)";
+
+  /** Any user may have filled these. */
+  private static final List<String> UNOWNED = List.of(NODE, DELIVERIES, DELAY_POSITIONS);
 
   /** Transient holdings always have this part of the budget. */
   private static final int TRANSIENT_PART = 5;
@@ -84,6 +94,7 @@ public final class MemoryBudget {
   private int fullReplicationFactor = 1;
 
   private long reserved;
+  private long expectedMetadata;
   private boolean heapIsNearlyFull;
   private long transientLimit;
   private long refusals;
@@ -291,7 +302,7 @@ public final class MemoryBudget {
   /** Decides whether an account may add durable state; charges nothing. Empty if it may. */
   public synchronized Optional<Refusal> admit(String owner, MemoryUse use, long bytes) {
     long all = bytes * copiesOf(use);
-    if (hasRoom(owner, all, TIMES_THE_REST) || fitsBesideLargeAccounts(owner, use, all)) {
+    if (hasRoom(owner, use, all, TIMES_THE_REST) || fitsBesideLargeAccounts(owner, use, all)) {
       return Optional.empty();
     }
     return Optional.of(refuse(owner, use, null));
@@ -304,7 +315,7 @@ public final class MemoryBudget {
   public synchronized Optional<Refusal> admitInUse(String owner, MemoryUse use, long bytes) {
     long all = bytes * copiesOf(use);
     return isSpared(owner, use, bytes)
-            || hasRoom(owner, all, TIMES_THE_REST_IN_USE)
+            || hasRoom(owner, use, all, TIMES_THE_REST_IN_USE)
             || fitsBesideLargeAccounts(owner, use, all)
         ? Optional.empty()
         : Optional.of(refuse(owner, use, null));
@@ -322,7 +333,13 @@ public final class MemoryBudget {
 
   /** Small accounts may exceed the durable limit, but all together not the whole budget. */
   private boolean isSpared(String owner, MemoryUse use, long bytes) {
-    return isSmall(afterFailover(owner) + bytes * copiesOf(use)) && total.held() + bytes <= limit;
+    return isSmall(afterFailover(owner) + bytes * copiesOf(use))
+        && total.held() + expected(use) + bytes <= limit;
+  }
+
+  /** What counts even against a small account, beside what is charged. */
+  private long expected(MemoryUse use) {
+    return use == MemoryUse.METADATA ? expectedMetadata : 0;
   }
 
   private Refusal refuse(String owner, MemoryUse use, @Nullable BrokerId follower) {
@@ -404,17 +421,20 @@ public final class MemoryBudget {
     return accountBytes <= durableLimit / SMALL_PART;
   }
 
-  private boolean hasRoom(String owner, long bytes, int timesTheRest) {
+  private boolean hasRoom(String owner, MemoryUse use, long bytes, int timesTheRest) {
     long rest = durableLimit - total.afterFailover() - bytes;
-    if (heapIsNearlyFull || rest < 0) {
+    if (heapIsNearlyFull || rest < expected(use)) {
       return false;
     }
-    long unowned = afterFailover(NODE) + reserved;
-    if (owner.equals(NODE)) {
-      return (unowned + bytes) / timesTheRest <= rest - reserved;
+    if (!owner.equals(NODE) && isSmall(afterFailover(owner) + bytes)) {
+      return true;
     }
-    long own = afterFailover(owner) + bytes;
-    return isSmall(own) || (own + unowned) / timesTheRest <= rest - reserved;
+    long kept = reserved + expectedMetadata;
+    long counted = bytes + kept + (UNOWNED.contains(owner) ? 0 : afterFailover(owner));
+    for (String unowned : UNOWNED) {
+      counted += afterFailover(unowned);
+    }
+    return counted / timesTheRest <= rest - kept;
   }
 
   /**
@@ -498,6 +518,15 @@ public final class MemoryBudget {
   public synchronized long reserve(long bytes) {
     reserved = Math.min(bytes, durableLimit / 2);
     return reserved;
+  }
+
+  /**
+   * Keeps room for metadata that was admitted but may not be charged yet, in place of the last such
+   * room. A part of it may be charged already, so it counts only against large accounts and further
+   * metadata, and never makes the node {@linkplain #isExhausted exhausted}.
+   */
+  public synchronized void expectMetadata(long bytes) {
+    expectedMetadata = bytes;
   }
 
   /**

@@ -30,6 +30,27 @@ class MemoryBudgetTest {
     return budget.admit(owner, MemoryUse.GROUPS, STEP).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"(deliveries)", "(positions of delay topics)"})
+  void whatAUserMayHavePutIntoASharedAccountCountsAgainstIt(String shared) {
+    budget.charge(shared, MemoryUse.SEGMENTS).resize(400_000);
+
+    fill("mallory");
+    fill(MemoryBudget.NODE);
+    fill("(positions of delay topics)");
+
+    assertThat(budget.roomFor(MemoryUse.METADATA)).isGreaterThan(90_000);
+    assertThat(admits("alice")).isTrue();
+  }
+
+  @Test
+  void deliveriesCountAgainstTheOtherSharedAccountsUnlessTheseAreSmall() {
+    budget.charge("(deliveries)", MemoryUse.SEGMENTS).resize(budget.accountLimit());
+
+    assertThat(admits(MemoryBudget.NODE)).isFalse();
+    assertThat(fill("(positions of delay topics)").bytes()).isEqualTo(16_000);
+  }
+
   @Test
   void aFollowerThatIsShortStopsOnlyLargeAccountsInItsPartitions() {
     MemoryBudget follower = new MemoryBudget(100_000);

@@ -5,6 +5,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -28,9 +29,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * keeps. Thread-safe; does not block.
  */
 final class DelayTopic {
-  /** Pays for the groups of all delay topics. */
-  private static final String ACCOUNT = "(positions of delay topics)";
-
   private final TopicId topicId;
   private final String name;
   private final int partition;
@@ -140,7 +138,7 @@ final class DelayTopic {
                                     .setPartitionIndex(partition)
                                     .setCommittedOffset(offset)
                                     .setCommittedMetadata(text)))));
-    PayerTag.add(request, ACCOUNT);
+    PayerTag.add(request, MemoryBudget.DELAY_POSITIONS);
     return askGroup(ApiKeys.OFFSET_COMMIT, request)
         .thenAccept(
             response ->

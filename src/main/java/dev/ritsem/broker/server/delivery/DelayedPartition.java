@@ -62,9 +62,6 @@ final class DelayedPartition {
   /** How often the delay partition is checked for new records, in ms. */
   private static final long POLL_MS = 200;
 
-  /** Pays for the segments that delivered records begin, because their author is not known. */
-  private static final String PAYER = "(deliveries)";
-
   private static final long UNKNOWN = -1;
   private static final int WAITING_MAX = 100_000;
   private static final int LATE_MAX = 5_000;
@@ -450,7 +447,8 @@ final class DelayedPartition {
     }
     CompletableFuture<AppendResult> appended = new CompletableFuture<>();
     target.append(
-        AppendRequest.ofDelivery(batch, APPEND_TIMEOUT_MS, leaderEpoch, PAYER), appended::complete);
+        AppendRequest.ofDelivery(batch, APPEND_TIMEOUT_MS, leaderEpoch, MemoryBudget.DELIVERIES),
+        appended::complete);
     int count = toAppend.size();
     return appended.thenCompose(result -> onAppended(known, taken, after, count, result));
   }

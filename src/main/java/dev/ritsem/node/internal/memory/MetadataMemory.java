@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /**
  * Charges the cluster's metadata and this node's replicas to the memory budget. They are measured
- * now and then; what was admitted since counts in advance.
+ * now and then; what was admitted since counts in advance, also against large accounts.
  *
  * <p>An idle replica takes little, but any consumer can wake it. So new partitions are admitted
  * only if this node could hold all of its replicas active, and other state must leave room for
@@ -105,12 +105,13 @@ public final class MetadataMemory {
     long bytes = growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
     synchronized (this) {
       long ifAllWake = growth.replicas() == 0 || growth.isAdministration() ? 0 : ifAllWakeBytes;
-      admit(growth, bytes + pendingBytes + unmeasuredBytes + ifAllWake)
+      admit(growth, bytes + ifAllWake)
           .ifPresent(
               refusal -> {
                 throw new WireException(ErrorCode.POLICY_VIOLATION, refusal.message());
               });
       pendingBytes += bytes;
+      keepRoom();
     }
     return new Reservation(
         () -> ended(bytes, images.current().version() != before.version()), () -> timedOut(bytes));
@@ -145,6 +146,11 @@ public final class MetadataMemory {
   private synchronized void ended(long bytes, boolean mayHaveAdded) {
     pendingBytes -= bytes;
     unmeasuredBytes += mayHaveAdded ? bytes : 0;
+    keepRoom();
+  }
+
+  private void keepRoom() {
+    budget.expectMetadata(pendingBytes + unmeasuredBytes);
   }
 
   private synchronized void timedOut(long bytes) {
@@ -182,6 +188,7 @@ public final class MetadataMemory {
         pendingBytes -= unanswered.remove().bytes();
       }
       charge.resize(now.bytes() + ofReplicas + ofHistory);
+      keepRoom();
     }
   }
 }

@@ -296,7 +296,7 @@ class AppendAdmissionTest extends LogOwnerFixture {
     parent.expectMessageClass(ReplicaEntity.RoleSettled.class);
     deliver(partition, 50);
 
-    assertThat(memory.roomFor(MemoryUse.METADATA)).isBetween(4_800L, 12_000L);
+    assertThat(memory.roomFor(MemoryUse.METADATA)).as("a fifth").isBetween(14_000L, 18_000L);
   }
 
   private void followerIsInSync(ReplicaHandle partition) {

@@ -132,6 +132,40 @@ class MetadataMemoryTest {
     assertThat(budget.admit("heavy", MemoryUse.PRODUCERS, 1_000)).isPresent();
   }
 
+  @Test
+  void admittedPartitionsCountAgainstALargeUserBeforeTheyAreMeasured() {
+    images.publish(cluster.image);
+    long half = budget.accountLimit() / 2;
+    MetadataMemory.Reservation refusedLater = memory.reserve(creationOf("a", 100));
+    assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isPresent();
+    refusedLater.end().run();
+    assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isEmpty();
+
+    MetadataMemory.Reservation created = memory.reserve(creationOf("a", 100));
+    cluster.created("a", 100, 1);
+    images.publish(cluster.image);
+    created.end().run();
+    assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isPresent();
+    assertThat(budget.admit("alice", MemoryUse.GROUPS, 1_000)).isEmpty();
+
+    // This node has none of their replicas.
+    memory.measure();
+    assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isEmpty();
+  }
+
+  @Test
+  void unmeasuredInternalTopicsDoNotGetTheSameRoom() {
+    images.publish(cluster.image);
+
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 200; i++) {
+                var unused = memory.reserve(creationOf(SystemTopics.CONSUMER_OFFSETS, 1));
+              }
+            })
+        .isInstanceOf(WireException.class);
+  }
+
   private static CreateTopics creationOf(String topic, int partitions) {
     return new CreateTopics(
         List.of(new NewTopic(topic, partitions, 1, List.of(), Map.of())), false);

@@ -4,8 +4,8 @@ import dev.ritsem.base.limit.Limiter;
 import java.net.InetAddress;
 
 /**
- * Counts connections against their limits. Thread-safe: connections come on one loop and go on
- * another.
+ * Counts connections against the limits that settings state; {@link ConnectionSlots} shares what
+ * they leave open. Thread-safe: connections come on one loop and go on another.
  */
 final class ConnectionCount {
   private ConnectionLimits limits;
@@ -33,7 +33,7 @@ final class ConnectionCount {
    *     clients have all connections of the node
    */
   synchronized boolean enter(InetAddress address, String listener, boolean ofBrokers) {
-    long limit = ofBrokers ? Long.MAX_VALUE : limits.total();
+    long limit = ofBrokers || limits.isShared() ? Long.MAX_VALUE : limits.total();
     if (byListener.heldBy(listener) >= limits.of(listener).total()
         || !byAddress.tryAcquire(address, 1, limit, limits.allowedFor(address))) {
       return false;

@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
  * How many connections there may be.
  *
  * @param total of the whole node, without the listener of other nodes
+ * @param isShared whether the total comes from the limit of open files instead of a setting. Users
+ *     then share it: see {@link ConnectionSlots}
  * @param perSecond new ones of the whole node, without the listener of other nodes
  * @param perAddress of one client address
  * @param overrides of client addresses with a limit of their own
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public record ConnectionLimits(
     int total,
+    boolean isShared,
     int perSecond,
     int perAddress,
     Map<InetAddress, Integer> overrides,
@@ -70,8 +73,11 @@ public record ConnectionLimits(
               settings.get(SocketServerSettings.MAX_CONNECTIONS, listener.name()),
               settings.get(SocketServerSettings.MAX_CONNECTION_CREATION_RATE, listener.name())));
     }
+    int stated = settings.get(SocketServerSettings.MAX_CONNECTIONS);
+    int possible = openFilesMax() / 2;
     return new ConnectionLimits(
-        Math.min(settings.get(SocketServerSettings.MAX_CONNECTIONS), openFilesMax() / 2),
+        Math.min(stated, possible),
+        stated > possible,
         settings.get(SocketServerSettings.MAX_CONNECTION_CREATION_RATE),
         perAddress(settings, !overrides.isEmpty()),
         limits,

@@ -219,7 +219,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     return budget.claim(owner.toString(), CONNECTION_BYTES, () -> evict(reasonIfLost));
   }
 
-  private void evict(String reason) {
+  void evict(String reason) {
     evictions.add(this::abandonRequests);
     connection.drop(reason);
   }
@@ -260,8 +260,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
             owner,
             "connections, pending requests and unread responses exceed the memory budget, and"
                 + " this client uses the most"));
-    String reason = "file descriptors are short, and this client's unsent responses hold the most";
-    memory.countFilesIn(parts.files().holder(account, () -> evict(reason)));
+    memory.countFilesIn(parts.filesOf(account, this::evict));
     if (!listener.isPlaintext()) {
       events().count(Event.AUTHENTICATED);
     }
@@ -274,6 +273,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
               parts.clock(),
               connection::resumeReading);
     }
+    parts.slots().loggedIn(channel, account);
   }
 
   SocketMetrics.Place place() {

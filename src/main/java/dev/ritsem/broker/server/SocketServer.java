@@ -12,6 +12,7 @@ import dev.ritsem.broker.server.ConnectionCounters.Event;
 import dev.ritsem.broker.server.quota.ClientQuotas;
 import dev.ritsem.wire.transport.BindFaults;
 import dev.ritsem.wire.transport.BoundedLog;
+import dev.ritsem.wire.transport.ClientNetwork;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
 import dev.ritsem.wire.transport.EventLoops;
 import dev.ritsem.wire.transport.HeldFiles;
@@ -137,6 +138,7 @@ public final class SocketServer {
                     settings.queuedRequestBytesMax() / UNAUTHENTICATED_PART)),
             memory.transients(),
             new HeldFiles(ConnectionLimits.openFilesMax(), ConnectionLimits::openFiles),
+            new ConnectionSlots(settings.limits()),
             new ServerCounters(),
             new RequestMetrics(clock),
             new BoundedLog(log, clock),
@@ -166,6 +168,7 @@ public final class SocketServer {
   /** Changes how many connections there may be; open ones stay. */
   public void limit(ConnectionLimits limits) {
     connectionCount.limit(limits);
+    parts.slots().limit(limits);
   }
 
   /**
@@ -482,6 +485,9 @@ public final class SocketServer {
               connections.remove(connection);
               connection.events().count(Event.CLOSED);
             });
+    if (!isOfBrokers(listener)) {
+      parts.slots().add(channel, ClientNetwork.of(client), connection::evict);
+    }
     if (secured == null) {
       connection.openPlaintext(address -> KafkaPrincipal.ANONYMOUS);
     } else {

@@ -162,7 +162,8 @@ public record SocketServerSettings(
           .documentation(
               "Maximum number of connections to the node or, with a listener prefix, to that"
                   + " listener. Excess connections are closed immediately. Capped at half of the"
-                  + " process's open file limit. Other nodes can always connect through a"
+                  + " process's open file limit; at that cap, the user with the most connections"
+                  + " loses one to another user. Other nodes can always connect through a"
                   + " dedicated listener.")
           .perListener()
           .build();

@@ -20,6 +20,7 @@ class ConnectionCountTest {
         .isInstanceOfSatisfying(
             UnixOperatingSystemMXBean.class,
             system -> assertThat(limits.total()).isEqualTo(system.getMaxFileDescriptorCount() / 2));
+    assertThat(limits.isShared()).isTrue();
   }
 
   @Test
@@ -40,6 +41,8 @@ class ConnectionCountTest {
     assertThat(count.enter(CLIENT, "MORE", false)).isTrue();
     assertThat(count.enter(CLIENT, "MORE", false)).as("over the limit of the node").isFalse();
     assertThat(count.enter(CLIENT, "BROKERS", true)).as("of another node").isTrue();
+
+    assertThat(count.limits().isShared()).isFalse();
 
     count.leave(CLIENT, "CLIENTS");
     assertThat(count.total()).isEqualTo(2);

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
@@ -179,6 +180,62 @@ class UnauthenticatedClientsTest {
 
   private static ByteBuffer part(int frameBytes, int sentBytes) {
     return ByteBuffer.allocate(sentBytes).putInt(frameBytes).rewind();
+  }
+
+  /** Connections of one user that take all slots of a node with few file descriptors. */
+  private List<RawClient> takeAllSlots(String user, int slots) throws IOException {
+    start(SystemClock.INSTANCE);
+    server()
+        .limit(
+            new ConnectionLimits(
+                slots, true, Integer.MAX_VALUE, Integer.MAX_VALUE, Map.of(), Map.of()));
+    List<RawClient> all = new ArrayList<>();
+    for (int i = 0; i < slots; i++) {
+      all.add(login(user));
+    }
+    return all;
+  }
+
+  private void assertRejected(String user) throws IOException {
+    assertThatThrownBy(() -> assertServed(login(user))).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aUserWithAllSlotsLosesItsNewestConnectionsToAnother() throws IOException {
+    List<RawClient> ofAlice = takeAllSlots("alice", 5);
+
+    List<RawClient> ofBob = List.of(login("bob"), login("bob"));
+
+    assertThat(ofAlice.get(4).isClosedByServer()).isTrue();
+    assertThat(ofAlice.get(3).isClosedByServer()).isTrue();
+    assertRejected("alice");
+    assertRejected("bob");
+    for (RawClient kept : Stream.concat(ofAlice.stream().limit(3), ofBob.stream()).toList()) {
+      assertServed(kept);
+    }
+  }
+
+  @Test
+  void aUserWithAllSlotsLosesNoneToItselfOrToClientsWithoutALogin() throws IOException {
+    List<RawClient> ofAlice = takeAllSlots("alice", 5);
+
+    assertRejected("alice");
+    RawClient previous = connect();
+    previous.ask(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
+    for (int i = 0; i < 10; i++) {
+      RawClient anonymous = connect();
+      anonymous.ask(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
+      assertThat(previous.isClosedByServer()).isTrue();
+      previous = anonymous;
+    }
+
+    for (RawClient kept : ofAlice) {
+      assertServed(kept);
+    }
+    ofAlice.get(0).close();
+    previous.close();
+    await("both are closed", () -> server().clients().size() == 4);
+    assertServed(login("alice"));
   }
 
   @Test

@@ -89,7 +89,7 @@ class FetchOperationTest {
             LogView.class,
             led.log().view(),
             Map.of(
-                "read",
+                "readCommitted",
                 all -> new LogRead(records, 0, 1),
                 "abortedTransactions",
                 all -> {
@@ -113,7 +113,7 @@ class FetchOperationTest {
             LogView.class,
             slowLog.partition().view().leaderLog(-1),
             Map.of(
-                "read",
+                "readCommitted",
                 all -> {
                   requestedBytes.add((int) all[1]);
                   return quickLog.partition().view().leaderLog(-1).read(0, 1_000, true, 1);
@@ -143,7 +143,7 @@ class FetchOperationTest {
                   clock.advanceMs(1_000);
                   return 0;
                 },
-                "read",
+                "readCommitted",
                 all -> {
                   ends.add((long) all[3]);
                   return LogRead.empty(0);
@@ -163,7 +163,7 @@ class FetchOperationTest {
             LogView.class,
             slowLog.partition().view().leaderLog(-1),
             Map.of(
-                "read",
+                "readCommitted",
                 all -> {
                   if ((int) all[1] == 0) {
                     return LogRead.empty(0);

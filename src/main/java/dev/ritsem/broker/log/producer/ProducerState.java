@@ -81,7 +81,7 @@ public final class ProducerState {
     return coordinatorEpoch;
   }
 
-  /** Largest timestamp of the newest batch, or time of the newest marker; ms. */
+  /** Largest timestamp of the newest batch, or time of the newest marker that counts; ms. */
   long lastTimestamp() {
     return lastTimestamp;
   }

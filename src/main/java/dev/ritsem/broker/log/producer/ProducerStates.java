@@ -64,7 +64,7 @@ public final class ProducerStates {
   private final TopicPartition partition;
   private final Map<Long, ProducerState> producers = Shrinking.map();
 
-  /** The producers of which the log has only markers, the oldest first. */
+  /** The producers with only markers, or {@linkplain #endIdle as good as}; the oldest first. */
   private final Map<Long, Known> withoutRecords = Shrinking.linkedMap();
 
   /** From where a producer without records is known. */
@@ -320,8 +320,7 @@ public final class ProducerStates {
     long producerId = batch.producerId();
     unknownProducers.forget(producerId);
     if (batch.isControl() && !producers.containsKey(producerId)) {
-      forgetWithoutRecords(Math.max(WITHOUT_RECORDS_MAX, withoutRecords.size()) - 1);
-      withoutRecords.put(producerId, Known.FROM_MARKER);
+      addWithoutRecords(producerId);
     }
     ProducerState state = producers.computeIfAbsent(producerId, ProducerState::new);
     if (!batch.isControl()) {
@@ -352,6 +351,13 @@ public final class ProducerStates {
     }
   }
 
+  private void addWithoutRecords(long producerId) {
+    if (!withoutRecords.containsKey(producerId)) {
+      forgetWithoutRecords(Math.max(WITHOUT_RECORDS_MAX, withoutRecords.size()) - 1);
+      withoutRecords.put(producerId, Known.FROM_MARKER);
+    }
+  }
+
   private void forgetWithoutRecords(int kept) {
     while (withoutRecords.size() > kept) {
       Long oldest = withoutRecords.keySet().iterator().next();
@@ -364,6 +370,10 @@ public final class ProducerStates {
       ProducerState state, RecordBatch batch, EndTransactionMarker marker) {
     long firstOffset = state.transactionFirstOffset();
     boolean wasOpen = state.hasOpenTransaction();
+    if (!wasOpen && batch.maxTimestamp() - state.lastTimestamp() >= CROWDED_EXPIRATION_MS) {
+      endIdle(state, batch, marker);
+      return null;
+    }
     state.endTransaction(batch.producerEpoch(), marker.coordinatorEpoch(), batch.maxTimestamp());
     if (!wasOpen) {
       return null;
@@ -378,6 +388,23 @@ public final class ProducerStates {
     long lastStableOffset =
         openTransactions.isEmpty() ? lastOffset + 1 : openTransactions.firstKey();
     return new AbortedTransaction(state.producerId(), firstOffset, lastOffset, lastStableOffset);
+  }
+
+  /**
+   * Ends a transaction without records, of a producer that may have expired before the marker came.
+   * A replay still has all such producers, so their markers must not make them stay. One that can
+   * repeat a batch may only be copying old records: it keeps its batches, and expires when it would
+   * have without the marker. Any other one counts as a producer without records.
+   */
+  private void endIdle(ProducerState state, RecordBatch batch, EndTransactionMarker marker) {
+    boolean keepsBatches = state.batchCount() > 0 && state.epoch() == batch.producerEpoch();
+    state.endTransaction(
+        batch.producerEpoch(),
+        marker.coordinatorEpoch(),
+        keepsBatches ? state.lastTimestamp() : batch.maxTimestamp());
+    if (!keepsBatches) {
+      addWithoutRecords(state.producerId());
+    }
   }
 
   /**

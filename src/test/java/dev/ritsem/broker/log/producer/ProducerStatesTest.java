@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class ProducerStatesTest {
   private static final long NOW_MS = 1_700_000_000_000L;
+  private static final long DAY_MS = 86_400_000;
   private static final long PRODUCER = 7;
 
   private final ProducerStates producers = new ProducerStates(new TopicPartition("t", 0));
@@ -371,8 +372,64 @@ class ProducerStatesTest {
     assertThat(restored.size()).isEqualTo(ProducerStates.CROWDED_WITHOUT_RECORDS_MAX);
   }
 
+  /** As in a replay, which has the producers that had expired before their markers came. */
+  @Test
+  void markersWithoutRecordsDoNotKeepIdleProducers() {
+    for (long id = 100; id < 4_100; id++) {
+      append(TestBatches.idempotent(id, 0, 0, NOW_MS - DAY_MS, 1).buffer());
+      end(id, (int) (id % 2), ControlRecordType.ABORT);
+      end(id, (int) (id % 2), ControlRecordType.ABORT);
+    }
+
+    producers.expire(NOW_MS, DAY_MS, /* isCrowded= */ false);
+
+    assertThat(producers.size()).isEqualTo(ProducerStates.WITHOUT_RECORDS_MAX);
+  }
+
+  @Test
+  void aProducerOfOldRecordsKeepsItsBatchesAfterAMarkerWithoutRecords() {
+    ByteBuffer old = TestBatches.idempotent(PRODUCER, 0, 0, NOW_MS - DAY_MS, 1).buffer();
+    append(old);
+    end(PRODUCER, ControlRecordType.ABORT);
+
+    crowdOutProducersWithoutRecords();
+
+    assertThat(check(old)).as("a repeat").isNotNull();
+  }
+
+  @Test
+  void anIdleProducerIsFencedByAMarkerWithoutRecords() {
+    append(TestBatches.idempotent(PRODUCER, 0, 0, NOW_MS - DAY_MS, 1).buffer());
+    end(PRODUCER, 1, ControlRecordType.ABORT);
+
+    producers.expire(NOW_MS, DAY_MS, /* isCrowded= */ false);
+
+    assertRefused(ErrorCode.INVALID_PRODUCER_EPOCH, () -> append(batch(0, 1, 1)));
+  }
+
+  @Test
+  void aRecentProducerStaysFencedAmongManyWithoutRecords() {
+    append(batch(0, 0, 1));
+    end(PRODUCER, 1, ControlRecordType.ABORT);
+
+    crowdOutProducersWithoutRecords();
+
+    assertRefused(ErrorCode.INVALID_PRODUCER_EPOCH, () -> append(batch(0, 1, 1)));
+  }
+
+  private void crowdOutProducersWithoutRecords() {
+    for (long other = 100; other < 200; other++) {
+      end(other, ControlRecordType.ABORT);
+    }
+    producers.shed(() -> true);
+  }
+
   private void end(long producerId, ControlRecordType outcome) {
-    ByteBuffer marker = BatchBuilder.endTransaction(outcome, 3, producerId, (short) 0, NOW_MS);
+    end(producerId, 0, outcome);
+  }
+
+  private void end(long producerId, int epoch, ControlRecordType outcome) {
+    ByteBuffer marker = BatchBuilder.endTransaction(outcome, 3, producerId, (short) epoch, NOW_MS);
     RecordBatch batch = RecordBatch.at(marker, marker.position());
     batch.assign(nextOffset, 0);
     producers.update(batch, new EndTransactionMarker(outcome, 3));

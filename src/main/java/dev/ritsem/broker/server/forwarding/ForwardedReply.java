@@ -8,10 +8,10 @@ import dev.ritsem.wire.protocol.ResponseEncoder;
 import dev.ritsem.wire.protocol.WireRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,38 +24,49 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
 
   @Override
   public void send(ApiMessage response) {
-    EncodedResponse encoded = encode(response);
-    if (encoded == null) {
+    envelope.send(wrap(response));
+  }
+
+  @Override
+  public void sendLazily(Supplier<ApiMessage> response) {
+    envelope.sendLazily(
+        () -> {
+          try {
+            return wrap(response.get());
+          } catch (RuntimeException e) {
+            return cannotBeWritten(e);
+          }
+        });
+  }
+
+  /** The envelope has an error if the response cannot be encoded. */
+  // An envelope without a response would block all later ones on the broker's connection.
+  private EnvelopeResponseData wrap(ApiMessage response) {
+    EncodedResponse encoded;
+    try {
+      if (api != ApiKeys.FETCH && ResponseEncoder.exceeds(response, version, BYTES_MAX)) {
+        WireRecords.releaseAll(response);
+        return failure(
+            "encoding the response for %s would take more than %s bytes, an eighth of the heap; request fewer items, or increase the heap"
+                .formatted(account, BYTES_MAX));
+      }
+      encoded = ResponseEncoder.encode(api, version, 0, response);
+    } catch (RuntimeException e) {
       WireRecords.releaseAll(response);
-      return;
+      return cannotBeWritten(e);
     }
     try {
-      envelope.send(
-          new EnvelopeResponseData()
-              .setResponseData(bytesOf(encoded).position(Integer.BYTES).slice()));
+      return new EnvelopeResponseData()
+          .setResponseData(bytesOf(encoded).position(Integer.BYTES).slice());
     } catch (IOException e) {
-      closeConnection("its records cannot be read: " + e.getMessage());
+      return failure("its records cannot be read: " + e.getMessage());
     } finally {
       encoded.release();
     }
   }
 
-  /** Fails the request and returns null if the response cannot be encoded. */
-  // An envelope without a response would block all later ones on the broker's connection.
-  private @Nullable EncodedResponse encode(ApiMessage response) {
-    String reason;
-    try {
-      if (api == ApiKeys.FETCH || !ResponseEncoder.exceeds(response, version, BYTES_MAX)) {
-        return ResponseEncoder.encode(api, version, 0, response);
-      }
-      reason =
-          "encoding the response for %s would take more than %s bytes, an eighth of the heap; request fewer items, or increase the heap"
-              .formatted(account, BYTES_MAX);
-    } catch (RuntimeException e) {
-      reason = "the response for %s cannot be written: %s".formatted(account, e);
-    }
-    closeConnection(reason);
-    return null;
+  private EnvelopeResponseData cannotBeWritten(RuntimeException fault) {
+    return failure("the response for %s cannot be written: %s".formatted(account, fault));
   }
 
   /** All bytes in their order: records lie outside of the others. */
@@ -80,17 +91,17 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
 
   @Override
   public void sendNothing() {
-    fail(ErrorCode.INVALID_REQUEST);
+    envelope.send(new EnvelopeResponseData().setErrorCode(ErrorCode.INVALID_REQUEST.code()));
   }
 
   /** The connection belongs to a broker, which has other users. */
   @Override
   public void closeConnection(String reason) {
-    log.warn("No response to a forwarded {} request: {}", api.name, reason);
-    fail(ErrorCode.UNKNOWN_SERVER_ERROR);
+    envelope.send(failure(reason));
   }
 
-  private void fail(ErrorCode error) {
-    envelope.send(new EnvelopeResponseData().setErrorCode(error.code()));
+  private EnvelopeResponseData failure(String reason) {
+    log.warn("No response to a forwarded {} request: {}", api.name, reason);
+    return new EnvelopeResponseData().setErrorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code());
   }
 }

@@ -71,7 +71,20 @@ public final class NamedGroups {
       Function<List<T>, ? extends ApiMessage> response,
       BiFunction<String, Refusal, T> refused,
       Consumer<Part<T>> ask) {
-    ResponseParts<T> parts = ResponseParts.of(ids.size(), response, reply);
+    complete(ResponseParts.of(ids.size(), response, reply), refused, ask);
+  }
+
+  /** The same for a response of small parts that can be slow to make. */
+  public <T> void answerLazily(
+      Reply reply,
+      Function<List<T>, ? extends ApiMessage> response,
+      BiFunction<String, Refusal, T> refused,
+      Consumer<Part<T>> ask) {
+    complete(ResponseParts.of(ids.size(), response, reply, /* isLazy= */ true), refused, ask);
+  }
+
+  private <T> void complete(
+      ResponseParts<T> parts, BiFunction<String, Refusal, T> refused, Consumer<Part<T>> ask) {
     for (int place = 0; place < ids.size(); place++) {
       Part<T> part = new Part<>(ids.get(place), place, parts, refused);
       Refusal refusal = refusals.get(place);

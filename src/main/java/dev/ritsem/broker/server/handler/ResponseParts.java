@@ -21,8 +21,11 @@ public final class ResponseParts<T> {
   private final AtomicInteger missing;
   private final Function<List<T>, ? extends ApiMessage> response;
   private final Reply client;
+  private final boolean isLazy;
 
-  private ResponseParts(int count, Function<List<T>, ? extends ApiMessage> response, Reply client) {
+  private ResponseParts(
+      int count, Function<List<T>, ? extends ApiMessage> response, Reply client, boolean isLazy) {
+    this.isLazy = isLazy;
     this.parts = new AtomicReferenceArray<>(count);
     this.missing = new AtomicInteger(count);
     this.response = response;
@@ -36,7 +39,15 @@ public final class ResponseParts<T> {
    */
   public static <T> ResponseParts<T> of(
       int count, Function<List<T>, ? extends ApiMessage> response, Reply client) {
-    ResponseParts<T> gathering = new ResponseParts<>(count, response, client);
+    return of(count, response, client, /* isLazy= */ false);
+  }
+
+  /**
+   * @param isLazy whether the response is made as by {@link ResponseSender#sendLazilyWhenDone}
+   */
+  public static <T> ResponseParts<T> of(
+      int count, Function<List<T>, ? extends ApiMessage> response, Reply client, boolean isLazy) {
+    ResponseParts<T> gathering = new ResponseParts<>(count, response, client, isLazy);
     if (count == 0) {
       client.send(response.apply(List.of()));
     }
@@ -60,7 +71,15 @@ public final class ResponseParts<T> {
       throw new IllegalStateException("duplicate result for index " + place);
     }
     if (missing.decrementAndGet() == 0) {
-      RequestTask.guard(client, () -> client.send(response.apply(all())));
+      RequestTask.guard(client, this::send);
+    }
+  }
+
+  private void send() {
+    if (isLazy) {
+      client.sendLazily(() -> response.apply(all()));
+    } else {
+      client.send(response.apply(all()));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler;
 
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.server.Reply;
+import dev.ritsem.broker.server.RequestTask;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -38,14 +39,16 @@ public final class ResponseSender {
 
   /**
    * The same for a response that can be slow to make, which must not hold up the thread that
-   * completes the stage: see {@link Reply#sendLazily}.
+   * completes the stage: see {@link Reply#sendLazily}. The result is not charged while it waits, so
+   * its size should follow from that of the request.
    */
   public static <T> void sendLazilyWhenDone(
       CompletionStage<T> result,
       Function<T, ApiMessage> answer,
       Function<Refusal, ApiMessage> refused,
       Reply reply) {
-    Callbacks.onComplete(
+    RequestTask.onComplete(
+        reply,
         result,
         (value, failure) ->
             reply.sendLazily(

@@ -6,10 +6,12 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.server.HeldHandler;
 import dev.ritsem.broker.server.RawClient;
 import dev.ritsem.broker.server.ServerFixture;
+import dev.ritsem.wire.protocol.MalformedRequestException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.EnvelopeRequestData;
@@ -35,6 +37,31 @@ class ForwardedReplyTest {
       EnvelopeResponseData response =
           (EnvelopeResponseData) broker.receive(ApiKeys.ENVELOPE, 0).body();
       assertThat(response.errorCode()).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR.code());
+    }
+  }
+
+  @Test
+  void aLazyResponseIsMadeOnTheEventLoopAndFailsOnlyItsRequest()
+      throws IOException, InterruptedException {
+    HeldHandler<EnvelopeRequestData> handler = new HeldHandler<>(ApiKeys.ENVELOPE);
+    try (ServerFixture server = ServerFixture.serving(Map.of(), handler);
+        RawClient broker = server.connect()) {
+      broker.send(
+          ApiKeys.ENVELOPE, 0, new EnvelopeRequestData().setRequestData(ByteBuffer.allocate(0)));
+      AtomicReference<Thread> maker = new AtomicReference<>();
+
+      new ForwardedReply(ApiKeys.DELETE_TOPICS, (short) 5, "User:a", handler.next().reply())
+          .sendLazily(
+              () -> {
+                maker.set(Thread.currentThread());
+                throw new MalformedRequestException(
+                    MalformedRequestException.Reason.MALFORMED, "equal hashes");
+              });
+
+      EnvelopeResponseData response =
+          (EnvelopeResponseData) broker.receive(ApiKeys.ENVELOPE, 0).body();
+      assertThat(response.errorCode()).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR.code());
+      assertThat(maker.get()).isNotNull().isNotSameAs(Thread.currentThread());
     }
   }
 }

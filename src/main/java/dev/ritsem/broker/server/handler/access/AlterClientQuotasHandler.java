@@ -60,7 +60,7 @@ public final class AlterClientQuotasHandler
       return;
     }
     List<ClientQuotaAlteration> alterations = decoded.entries();
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         CompletableFuture.supplyAsync(() -> check(alterations), blockingIo)
             .thenCompose(
                 checked ->

@@ -10,14 +10,14 @@ import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
-import dev.ritsem.broker.server.RequestTask;
-import dev.ritsem.broker.server.handler.Refusal;
+import dev.ritsem.broker.server.handler.ResponseSender;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -64,23 +64,18 @@ public final class AlterUserScramCredentialsHandler
       reply.send(response(refused));
       return;
     }
-    RequestTask.onComplete(
-        reply,
+    ResponseSender.sendLazilyWhenDone(
         controller
             .onBehalfOf(context.access().client(), context.access().account())
             .ask(new AlterScramCredentials(alterations)),
-        (done, failure) -> {
+        done -> response(Stream.concat(refused.stream(), done.stream()).toList()),
+        refusal -> {
           List<ScramResult> results = new ArrayList<>(refused);
-          if (done == null) {
-            Refusal refusal = Refusal.of(failure);
-            alterations.forEach(
-                one ->
-                    results.add(new ScramResult(one.user(), refusal.error(), refusal.message())));
-          } else {
-            results.addAll(done);
-          }
-          reply.send(response(results));
-        });
+          alterations.forEach(
+              one -> results.add(new ScramResult(one.user(), refusal.error(), refusal.message())));
+          return response(results);
+        },
+        reply);
   }
 
   private static void add(

@@ -44,7 +44,7 @@ public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeature
                         update.maxVersionLevel(),
                         direction(update, context.version())))
             .toList();
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         controller.ask(new UpdateFeatures(updates, request.validateOnly())),
         changed -> done(updates, context.version()),
         UpdateFeaturesHandler::refused,

@@ -59,7 +59,7 @@ public final class AlterConfigsHandlers {
     return (request, context, reply) -> {
       List<Change> requested =
           request.resources().stream().map(AlterConfigsHandlers::change).toList();
-      ResponseSender.sendWhenDone(
+      ResponseSender.sendLazilyWhenDone(
           changes.alter(requested, request.validateOnly(), context.access()),
           AlterConfigsHandlers::incremental,
           refusal -> incremental(ConfigChanges.refuseAll(requested, refusal)),
@@ -105,7 +105,7 @@ public final class AlterConfigsHandlers {
     return (request, context, reply) -> {
       List<Change> requested =
           request.resources().stream().map(AlterConfigsHandlers::change).toList();
-      ResponseSender.sendWhenDone(
+      ResponseSender.sendLazilyWhenDone(
           changes.alter(requested, request.validateOnly(), context.access()),
           AlterConfigsHandlers::replacing,
           refusal -> replacing(ConfigChanges.refuseAll(requested, refusal)),

@@ -123,7 +123,7 @@ public final class AlterShareGroupOffsetsHandler
       Map<SharePartitionKey, AlterShareGroupOffsetsResponsePartition> answers,
       AlterShareGroupOffsetsResponseData response,
       Reply reply) {
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         states.initialize(groupId, change, reply.account(), key -> offsets.getOrDefault(key, 0L)),
         errors -> {
           answers.forEach(

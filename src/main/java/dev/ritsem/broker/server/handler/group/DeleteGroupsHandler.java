@@ -52,7 +52,8 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
             context.access(),
             AclOperation.DELETE,
             ResourceType.GROUP)
-        .answer(reply, DeleteGroupsHandler::response, DeleteGroupsHandler::result, this::delete);
+        .answerLazily(
+            reply, DeleteGroupsHandler::response, DeleteGroupsHandler::result, this::delete);
   }
 
   private void delete(NamedGroups.Part<DeletableGroupResult> part) {

@@ -59,7 +59,7 @@ public final class DeleteShareGroupOffsetsHandler
         deleted.put(image.id(), answer);
       }
     }
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         states.delete(request.groupId(), deleted.keySet(), reply.account()),
         errors -> {
           // A topic without state is as unknown to the group as one that does not exist.

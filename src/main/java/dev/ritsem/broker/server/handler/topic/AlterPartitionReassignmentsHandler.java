@@ -44,7 +44,7 @@ public final class AlterPartitionReassignmentsHandler
     PartitionsByTopic named = new PartitionsByTopic();
     List<NewReassignment> wanted = wanted(request, named);
     boolean factorMayChange = request.allowReplicationFactorChange();
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout -> controller.ask(new AlterReassignments(wanted, factorMayChange), timeout)),

@@ -66,13 +66,13 @@ public final class AlterReplicaLogDirsHandler
         }
       }
     }
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         CompletableFuture.allOf(
                 results.values().stream()
                     .flatMap(List::stream)
                     .toArray(CompletableFuture<?>[]::new))
-            .thenApply(done -> answer(results)),
-        response -> response,
+            .thenApply(done -> results),
+        done -> answer(done),
         refusal -> new AlterReplicaLogDirsResponseData(),
         reply);
   }

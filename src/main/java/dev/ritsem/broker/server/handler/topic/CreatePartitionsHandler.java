@@ -49,7 +49,7 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
       reply.send(new CreatePartitionsResponseData().setResults(denied));
       return;
     }
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->

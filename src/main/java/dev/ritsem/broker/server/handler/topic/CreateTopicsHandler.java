@@ -74,7 +74,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
       reply.send(response(entries));
       return;
     }
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->

@@ -64,7 +64,7 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
       reply.send(response(entries));
       return;
     }
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->

@@ -55,7 +55,7 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
       reply.send(answer(refusal.error(), named.refused(refusal), context));
       return;
     }
-    ResponseSender.sendWhenDone(
+    ResponseSender.sendLazilyWhenDone(
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->

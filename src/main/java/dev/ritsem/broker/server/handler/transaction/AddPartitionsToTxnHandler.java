@@ -108,6 +108,12 @@ public final class AddPartitionsToTxnHandler
     }
   }
 
+  /**
+   * The errors of a transaction's partitions. Its result can be too slow for a coordinator to make.
+   */
+  private record TransactionErrors(
+      Requested requested, Function<TopicPartition, ErrorCode> errors) {}
+
   @Override
   public void handle(AddPartitionsToTxnRequestData request, RequestContext context, Reply reply) {
     short version = context.version();
@@ -127,8 +133,12 @@ public final class AddPartitionsToTxnHandler
             : request.transactions().stream()
                 .map(one -> Requested.of(one, context.payerOf(one, reply)))
                 .toList();
-    ResponseParts<AddPartitionsToTxnResult> results =
-        ResponseParts.of(all.size(), done -> response(done, version), reply);
+    ResponseParts<TransactionErrors> results =
+        ResponseParts.of(
+            all.size(),
+            done -> response(done, version),
+            reply,
+            /* isLazy= */ version < FIRST_VERSION_OF_BROKERS);
     for (int place = 0; place < all.size(); place++) {
       add(all.get(place), place, results, context);
     }
@@ -137,7 +147,7 @@ public final class AddPartitionsToTxnHandler
   private void add(
       Requested requested,
       int place,
-      ResponseParts<AddPartitionsToTxnResult> results,
+      ResponseParts<TransactionErrors> results,
       RequestContext context) {
     short version = context.version();
     if (version < FIRST_VERSION_OF_BROKERS
@@ -147,7 +157,9 @@ public final class AddPartitionsToTxnHandler
                 AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, requested.transactionalId())) {
       // Kafka's own response to a refusal takes long for a partition that is named often.
       results.put(
-          place, result(requested, partition -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+          place,
+          new TransactionErrors(
+              requested, partition -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
       return;
     }
     Set<String> refused =
@@ -155,11 +167,11 @@ public final class AddPartitionsToTxnHandler
     Set<TopicPartition> partitions = requested.partitions();
     Set<TopicPartition> missing = missing(requested, images.current());
     if (requested.count() > PARTITIONS_MAX) {
-      results.put(place, result(requested, partition -> ErrorCode.INVALID_REQUEST));
+      results.put(place, new TransactionErrors(requested, partition -> ErrorCode.INVALID_REQUEST));
     } else if (!refused.isEmpty() || !missing.isEmpty() || namesImpossiblePartition(requested)) {
       results.put(
           place,
-          result(
+          new TransactionErrors(
               requested,
               partition -> {
                 if (refused.contains(partition.topic())) {
@@ -176,7 +188,7 @@ public final class AddPartitionsToTxnHandler
               .<AddPartitionsResult>at(
                   place,
                   answer ->
-                      result(
+                      new TransactionErrors(
                           requested,
                           partition ->
                               TransactionVersions.clientError(
@@ -185,7 +197,7 @@ public final class AddPartitionsToTxnHandler
                                       .getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR),
                                   hasProducerFenced)),
                   refusal ->
-                      result(
+                      new TransactionErrors(
                           requested,
                           partition ->
                               TransactionVersions.clientError(refusal.error(), hasProducerFenced)))
@@ -232,8 +244,8 @@ public final class AddPartitionsToTxnHandler
     return missing;
   }
 
-  private static AddPartitionsToTxnResult result(
-      Requested requested, Function<TopicPartition, ErrorCode> errors) {
+  private static AddPartitionsToTxnResult result(TransactionErrors outcome) {
+    Requested requested = outcome.requested();
     AddPartitionsToTxnTopicResultCollection topics =
         KeyedResults.like(requested.topics(), AddPartitionsToTxnTopicResultCollection::new);
     for (AddPartitionsToTxnTopic topic : requested.topics()) {
@@ -242,7 +254,7 @@ public final class AddPartitionsToTxnHandler
         ErrorCode error =
             partition < 0
                 ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-                : errors.apply(new TopicPartition(topic.name(), partition));
+                : outcome.errors().apply(new TopicPartition(topic.name(), partition));
         partitions.add(
             new AddPartitionsToTxnPartitionResult()
                 .setPartitionIndex(partition)
@@ -263,7 +275,9 @@ public final class AddPartitionsToTxnHandler
   }
 
   private static AddPartitionsToTxnResponseData response(
-      List<AddPartitionsToTxnResult> results, short version) {
+      List<TransactionErrors> outcomes, short version) {
+    List<AddPartitionsToTxnResult> results =
+        outcomes.stream().map(AddPartitionsToTxnHandler::result).toList();
     if (version < FIRST_VERSION_OF_BROKERS) {
       return new AddPartitionsToTxnResponseData()
           .setResultsByTopicV3AndBelow(results.get(0).topicResults());

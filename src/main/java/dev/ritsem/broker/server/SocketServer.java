@@ -505,8 +505,12 @@ public final class SocketServer {
     int holdMs = quotas.connections().holdMs(client);
     if (holdMs > 0) {
       channel.config().setAutoRead(false);
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> end =
           channel.eventLoop().schedule(() -> close(channel), holdMs, TimeUnit.MILLISECONDS);
+      channel.closeFuture().addListener(closed -> end.cancel(false));
+      if (!isOfBrokers(listener)) {
+        parts.slots().add(channel, ClientNetwork.of(client), reason -> close(channel));
+      }
       return true;
     }
     ConnectionLimits limits = connectionCount.limits();

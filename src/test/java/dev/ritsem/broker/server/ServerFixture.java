@@ -58,6 +58,13 @@ public final class ServerFixture implements AutoCloseable {
     return new ServerFixture(SystemClock.INSTANCE, Map.of());
   }
 
+  /** As if the limit of open files allowed so many connections. */
+  void limitToSlots(int slots) {
+    server.limit(
+        new ConnectionLimits(
+            slots, true, Integer.MAX_VALUE, Integer.MAX_VALUE, Map.of(), Map.of()));
+  }
+
   public RawClient connect() throws IOException {
     return new RawClient(server.port("PLAINTEXT"));
   }

@@ -120,6 +120,23 @@ class ThrottledConnectionTest {
   }
 
   @Test
+  void heldConnectionsStayWithinTheDefaultCap() throws Exception {
+    try (ServerFixture fixture = ServerFixture.starting()) {
+      fixture.limitToSlots(1);
+      ClientQuotas quotas = ofConnections(new QuotaSettings(2, 3_600), 0.000_001);
+      fixture.server.serve(new RequestDispatcher(Map.of(), RequestServices.NONE.with(quotas)));
+      try (RawClient oldest = fixture.connect()) {
+        await("it is held", () -> fixture.server.connectionCount() == 1);
+        try (RawClient second = fixture.connect();
+            RawClient third = fixture.connect()) {
+          assertThat(second).isNotSameAs(third);
+          assertThat(oldest.isClosedByServer()).isTrue();
+        }
+      }
+    }
+  }
+
+  @Test
   void aConnectionOfAnAddressOverItsQuotaIsClosed() throws Exception {
     ClientQuotas quotas = ofConnections(new QuotaSettings(2, 1), 1);
     HeldHandler<MetadataRequestData> handler =

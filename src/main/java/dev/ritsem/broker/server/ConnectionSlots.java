@@ -8,9 +8,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
  * Shares the connections that the limit of open files allows. When users have them all, one that
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Clients that have yet to log in have what users leave, and a reserve on top. There, the
  * heaviest address loses its oldest connections. They never close a connection of a user.
+ *
+ * <p>Links of other nodes count, but belong to no user: they take a connection of the heaviest one,
+ * and never lose theirs.
  *
  * <p>Thread-safe.
  */
@@ -37,7 +41,9 @@ final class ConnectionSlots {
   /** The oldest first, without empty sets. Guarded by this, like all below. */
   private final Map<String, NavigableSet<Slot>> byUser = new HashMap<>();
 
-  private int ofUsers;
+  /** By users and by links of other nodes. */
+  private int taken;
+
   private long logins;
   private long limit;
 
@@ -49,6 +55,7 @@ final class ConnectionSlots {
     private String user = "";
 
     private long number;
+    private boolean isTaken;
 
     private Slot(SharedBudget<ClientNetwork>.Claim beforeLogin, Consumer<String> evict) {
       this.beforeLogin = beforeLogin;
@@ -85,7 +92,16 @@ final class ConnectionSlots {
   }
 
   private synchronized long roomBeforeLogin() {
-    return Math.max(0, limit - ofUsers) + Math.max(1, limit / RESERVE_PART);
+    return Math.max(0, limit - taken) + Math.max(1, limit / RESERVE_PART);
+  }
+
+  /** Whether a connection would be closed if it logged in as this user now. */
+  synchronized boolean refuses(String user) {
+    if (taken < limit) {
+      return false;
+    }
+    int own = byUser.containsKey(user) ? byUser.get(user).size() : 0;
+    return byUser.values().stream().noneMatch(other -> other.size() > own + 1);
   }
 
   /**
@@ -93,44 +109,74 @@ final class ConnectionSlots {
    * Ignores one that was not {@linkplain #add added}.
    */
   void loggedIn(Channel channel, String user) {
+    settle(channel, slot -> take(slot, user));
+  }
+
+  /** The same for the link of another node, with or without an earlier {@link #loggedIn}. */
+  void linked(Channel channel) {
+    settle(channel, this::takeForNode);
+  }
+
+  /**
+   * @param take returns the slot that is one too many, which may be this one
+   */
+  private static void settle(Channel channel, Function<Slot, Optional<Slot>> take) {
     Slot slot = channel.attr(SLOT).get();
     if (slot == null || !channel.isActive()) {
       return;
     }
     slot.beforeLogin.release();
-    Slot loser = slot.beforeLogin.isLost() ? null : take(slot, user);
-    if (loser != null) {
-      loser.evict.accept(USER_HAS_MOST);
+    if (!slot.beforeLogin.isLost()) {
+      take.apply(slot).ifPresent(loser -> loser.evict.accept(USER_HAS_MOST));
     }
   }
 
-  /** Returns the slot that is one too many, which may be this one; null if there is room. */
-  private synchronized @Nullable Slot take(Slot slot, String user) {
+  private synchronized Optional<Slot> take(Slot slot, String user) {
     slot.user = user;
     slot.number = ++logins;
     NavigableSet<Slot> own =
         byUser.computeIfAbsent(
             user, first -> new TreeSet<>(Comparator.comparingLong(one -> one.number)));
     own.add(slot);
-    if (++ofUsers <= limit) {
-      return null;
+    return count(slot, own.size());
+  }
+
+  private synchronized Optional<Slot> takeForNode(Slot slot) {
+    if (slot.user.isEmpty()) {
+      return count(slot, 0);
     }
-    NavigableSet<Slot> heaviest = own;
-    for (NavigableSet<Slot> other : byUser.values()) {
-      heaviest = other.size() > heaviest.size() ? other : heaviest;
+    leaveUser(slot);
+    return Optional.empty();
+  }
+
+  /** Without room the slot loses itself, unless a user has more than {@code own}. */
+  private Optional<Slot> count(Slot slot, int own) {
+    slot.isTaken = true;
+    if (++taken <= limit) {
+      return Optional.empty();
     }
-    Slot loser = heaviest.last();
+    Slot loser =
+        byUser.values().stream()
+            .filter(other -> other.size() > own)
+            .max(Comparator.comparingInt(NavigableSet::size))
+            .map(NavigableSet::last)
+            .orElse(slot);
     release(loser);
-    return loser;
+    return Optional.of(loser);
   }
 
   private synchronized void release(Slot slot) {
+    leaveUser(slot);
+    if (slot.isTaken) {
+      slot.isTaken = false;
+      taken--;
+    }
+  }
+
+  private void leaveUser(Slot slot) {
     NavigableSet<Slot> own = byUser.get(slot.user);
-    if (own != null && own.remove(slot)) {
-      ofUsers--;
-      if (own.isEmpty()) {
-        byUser.remove(slot.user);
-      }
+    if (own != null && own.remove(slot) && own.isEmpty()) {
+      byUser.remove(slot.user);
     }
   }
 }

@@ -114,6 +114,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   /** Whether another protocol has taken the connection over. */
   private boolean upgraded;
 
+  /** There was no slot for the user at the login. The next frame tells whether this is a node. */
+  private boolean lacksSlot;
+
   /** No more requests are taken; closed once the pending ones are answered. */
   private boolean closing;
 
@@ -273,7 +276,10 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
               parts.clock(),
               connection::resumeReading);
     }
-    parts.slots().loggedIn(channel, account);
+    lacksSlot = !upgrades.isEmpty() && parts.slots().refuses(account);
+    if (!lacksSlot) {
+      parts.slots().loggedIn(channel, account);
+    }
   }
 
   SocketMetrics.Place place() {
@@ -425,6 +431,13 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       changeProtocol(upgrade, holder.nioBuffer(start, length));
       return;
     }
+    if (lacksSlot) {
+      lacksSlot = false;
+      parts.slots().loggedIn(channel, account);
+      if (closing) {
+        return;
+      }
+    }
     if (authentication.isPending()) {
       decode(holder, start, length);
     } else if (parts.rounds().culprits().contain(account)) {
@@ -574,6 +587,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     if (next != null) {
       upgraded = true;
       connection.handTo(next, to.frameBytesMax());
+      parts.slots().linked(channel);
     }
   }
 

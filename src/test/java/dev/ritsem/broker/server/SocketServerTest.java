@@ -192,7 +192,7 @@ class SocketServerTest {
   }
 
   /** A protocol whose first and only frame is a byte. */
-  private static final class OtherProtocol implements ConnectionUpgrade {
+  static final class OtherProtocol implements ConnectionUpgrade {
     static final short KEY = 30_000;
     static final byte WELCOME = 7;
 

@@ -9,6 +9,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.server.SocketServerTest.OtherProtocol;
 import dev.ritsem.broker.server.handler.access.SaslAuthenticateHandler;
 import dev.ritsem.broker.server.handler.access.SaslHandshakeHandler;
 import dev.ritsem.node.internal.NodeSettings;
@@ -236,6 +237,44 @@ class UnauthenticatedClientsTest {
     previous.close();
     await("both are closed", () -> server().clients().size() == 4);
     assertServed(login("alice"));
+  }
+
+  private RawClient linkOfNode(String user) throws IOException {
+    RawClient link = login(user);
+    link.sendBytes(ByteBuffer.allocate(6).putInt(2).putShort(OtherProtocol.KEY).flip());
+    assertThat(link.receiveFrame().get()).isEqualTo(OtherProtocol.WELCOME);
+    return link;
+  }
+
+  @Test
+  void linksOfNodesCountButAreNotClosedForUsers() throws IOException {
+    RawClient ofAlice = takeAllSlots("alice", 3).get(0);
+    server().offer("SASL_PLAINTEXT", new OtherProtocol());
+    ofAlice.close();
+    await("it is closed", () -> server().clients().size() == 2);
+    for (int i = 0; i < 3; i++) {
+      linkOfNode("alice");
+    }
+    await("only links are left", () -> server().clients().size() == 3);
+
+    assertRejected("bob");
+    await("the links are left", () -> server().clients().size() == 3);
+
+    clients.get(3).close();
+    await("a link is closed", () -> server().clients().size() == 2);
+    assertServed(login("bob"));
+  }
+
+  @Test
+  void aNodeConnectsAlthoughItsUserHasAllSlots() throws IOException {
+    List<RawClient> ofAlice = takeAllSlots("alice", 3);
+    server().offer("SASL_PLAINTEXT", new OtherProtocol());
+    assertRejected("alice");
+
+    linkOfNode("alice");
+
+    assertThat(ofAlice.get(2).isClosedByServer()).isTrue();
+    assertServed(ofAlice.get(1));
   }
 
   @Test

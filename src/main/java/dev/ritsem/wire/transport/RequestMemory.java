@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A huge frame on top of half of the memory could leave nothing for others, for as long as its
  * request waits. So a connection is closed if its share {@linkplain Share#crowdsOutOthers crowds
- * out the others}.
+ * out the others}. Ordinary frames do not get that far: they wait for responses at three quarters.
  *
  * <p>Thread-safe.
  */
@@ -37,6 +37,9 @@ public final class RequestMemory {
 
   /** One share leaves this part of the memory to the others. */
   private static final int PART_OF_OTHERS = 8;
+
+  /** Complete requests beyond this part of the memory are awaited by a share that is too large. */
+  private static final int PART_WORTH_WAITING = 16;
 
   /** What an owner may have besides a frame of the largest size, however small the memory is. */
   private static final long BESIDES_FRAME_BYTES = 8 << 20;
@@ -116,12 +119,27 @@ public final class RequestMemory {
      * awaited.
      */
     private @Nullable AtomicReference<@Nullable Paused> vacantFavour() {
+      if (awaitsResponses()) {
+        return null;
+      }
       long all = RequestMemory.this.reservedBytes.get();
       boolean full = all >= limitBytes;
       long incomplete = full ? RequestMemory.this.incompleteBytes.get() : incompleteBytes.get();
       long ownComplete = full ? 0 : reservedBytes.get() - incomplete;
       AtomicReference<@Nullable Paused> favour = full ? RequestMemory.this.favoured : favoured;
       return favour.get() == null && ownComplete < limitBytes - (all - incomplete) ? favour : null;
+    }
+
+    /**
+     * Whether the share is close to crowding out others, and responses will make room. A few small
+     * requests are not awaited: they may themselves wait for one that is not read yet.
+     */
+    private boolean awaitsResponses() {
+      // In this order a concurrent change errs only before a release, which resumes connections.
+      long reserved = reservedBytes.get();
+      long complete = reserved - incompleteBytes.get();
+      return reserved > limitBytes - 2 * (limitBytes / PART_OF_OTHERS)
+          && complete > limitBytes / PART_WORTH_WAITING;
     }
 
     /**

@@ -7,6 +7,8 @@ import dev.ritsem.wire.transport.RequestMemory.Share;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestMemoryTest {
   private final RequestMemory memory = new RequestMemory(100);
@@ -83,11 +85,12 @@ class RequestMemoryTest {
     Paused ofNode = connection("of the node");
     beginFrame(share, 60);
     assertThat(share.mayRead(ofShare, true)).isTrue();
-    share.reserve(50);
+    Share other = memory.join("other");
+    other.reserve(50);
     assertThat(share.mayRead(ofNode, true)).isTrue();
     assertThat(share.mayRead(ofShare, true)).isFalse();
 
-    share.release(20);
+    other.release(20);
 
     assertThat(resumed).containsExactly("of the share");
     assertThat(share.mayRead(ofNode, true)).isTrue();
@@ -106,6 +109,32 @@ class RequestMemoryTest {
 
     assertThat(resumed).containsExactly("second");
     assertThat(share.mayRead(second, true)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 25})
+  void smallFramesWaitBeforeTheirShareCrowdsOutOthers(int ofOthers) {
+    memory.join("other").reserve(ofOthers);
+    Share busy = memory.join("busy");
+    Paused next = connection("next");
+    beginFrame(busy, 50);
+    busy.reserve(30);
+    assertThat(busy.mayRead(next, true)).isFalse();
+
+    busy.release(5);
+
+    assertThat(resumed).containsExactly("next");
+    assertThat(busy.mayRead(next, true)).isTrue();
+  }
+
+  /** A join may wait for another one that is not read while the share is full. */
+  @Test
+  void framesDoNotWaitForAFewSmallRequests() {
+    Share busy = memory.join("busy");
+    beginFrame(busy, 78);
+    busy.reserve(2);
+
+    assertThat(busy.mayRead(connection("next"), true)).isTrue();
   }
 
   @Test

@@ -1,14 +1,11 @@
 package dev.ritsem.node.internal.memory;
 
-import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A controller that refuses metadata for which this node has no memory. {@link MetadataRoom} does
@@ -24,17 +21,7 @@ public record BudgetedController(Controller controller, MetadataMemory memory)
     } catch (WireException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
-    return controller
-        .ask(request, timeout)
-        .whenComplete(
-            (response, failure) ->
-                (isTimeout(failure) ? reserved.timeOut() : reserved.end()).run());
-  }
-
-  private static boolean isTimeout(@Nullable Throwable failure) {
-    return failure != null
-        && CompletionCause.of(failure) instanceof WireException refusal
-        && refusal.error() == ErrorCode.REQUEST_TIMED_OUT;
+    return controller.ask(request, timeout).whenComplete(reserved::end);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.memory;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.HeapSize;
@@ -10,6 +11,7 @@ import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.OperationType;
 import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
+import dev.ritsem.broker.metadata.config.GroupConfigResult;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
@@ -24,12 +26,17 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.metadata.topic.TopicResult;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a request to the controller would add to a node's memory.
@@ -48,15 +55,67 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
   private static final int FEW_CONFIGS = 12;
 
   static MetadataGrowth of(ControllerRequest<?> request, ClusterImage image, Settings settings) {
+    return of(request, Set.of(), image, settings);
+  }
+
+  /**
+   * What a request that has ended may have added.
+   *
+   * @param response null if it has failed
+   */
+  static MetadataGrowth after(
+      ControllerRequest<?> request,
+      @Nullable Object response,
+      ClusterImage image,
+      Settings settings) {
+    return onlyValidates(request) ? NONE : of(request, refusedIn(response), image, settings);
+  }
+
+  private static boolean onlyValidates(ControllerRequest<?> request) {
+    return (request instanceof CreateTopics topics && topics.validateOnly())
+        || (request instanceof CreatePartitions partitions && partitions.validateOnly())
+        || (request instanceof AlterTopicConfigs ofTopics && ofTopics.validateOnly())
+        || (request instanceof AlterGroupConfigs ofGroups && ofGroups.validateOnly());
+  }
+
+  /** The names of topics or groups. A name that a request repeats is refused every time. */
+  private static Set<String> refusedIn(@Nullable Object response) {
+    Set<String> refused = new HashSet<>();
+    if (response instanceof List<?> results) {
+      for (Object result : results) {
+        if (result instanceof TopicResult topic && !topic.succeeded()) {
+          refused.add(Objects.requireNonNullElse(topic.name(), ""));
+        } else if (result instanceof GroupConfigResult group && group.error() != ErrorCode.NONE) {
+          refused.add(group.group());
+        }
+      }
+    }
+    return refused;
+  }
+
+  private static MetadataGrowth of(
+      ControllerRequest<?> request, Set<String> refused, ClusterImage image, Settings settings) {
     if (request instanceof CreateTopics create) {
-      return sum(create.topics().stream().map(topic -> of(topic, image, settings)));
+      return sum(
+          create.topics().stream()
+              .filter(topic -> !refused.contains(topic.name()))
+              .map(topic -> of(topic, image, settings)));
     } else if (request instanceof CreatePartitions create) {
-      return sum(create.topics().stream().map(more -> of(more, image)));
+      return sum(
+          create.topics().stream()
+              .filter(more -> !refused.contains(more.topic()))
+              .map(more -> of(more, image)));
     } else if (request instanceof AlterTopicConfigs alter) {
-      return sum(alter.alterations().stream().map(one -> of(one, image)));
+      return sum(
+          alter.alterations().stream()
+              .filter(one -> !refused.contains(one.topic()))
+              .map(one -> of(one, image)));
     } else if (request instanceof AlterGroupConfigs alter) {
       return of(
-          alter.alterations().stream().filter(one -> setsAny(one.operations())).toList(), false);
+          alter.alterations().stream()
+              .filter(one -> setsAny(one.operations()) && !refused.contains(one.group()))
+              .toList(),
+          false);
     } else if (request instanceof CreateDelegationToken create) {
       return of(List.of(create.token()), false);
     } else if (request instanceof CreateAclRecords create) {

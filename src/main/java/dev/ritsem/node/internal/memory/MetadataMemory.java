@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.memory;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
@@ -17,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Charges the cluster's metadata and this node's replicas to the memory budget. They are measured
@@ -83,13 +85,11 @@ public final class MetadataMemory {
     this.charge = budget.charge(MemoryBudget.NODE, MemoryUse.METADATA);
   }
 
-  /**
-   * An admitted request.
-   *
-   * @param end must run when the request has ended
-   * @param timeOut runs instead if it has timed out
-   */
-  record Reservation(Runnable end, Runnable timeOut) {}
+  /** An admitted request. */
+  interface Reservation {
+    /** Must be called when the request has ended. */
+    void end(@Nullable Object response, @Nullable Throwable failure);
+  }
 
   /**
    * Admits what a request would add.
@@ -98,11 +98,12 @@ public final class MetadataMemory {
    */
   Reservation reserve(ControllerRequest<?> request) {
     ClusterImage before = images.current();
-    MetadataGrowth growth = MetadataGrowth.of(request, before, settings.get());
+    Settings defaults = settings.get();
+    MetadataGrowth growth = MetadataGrowth.of(request, before, defaults);
     if (growth.equals(MetadataGrowth.NONE)) {
-      return new Reservation(() -> {}, () -> {});
+      return (response, failure) -> {};
     }
-    long bytes = growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
+    long bytes = bytesOf(growth);
     synchronized (this) {
       long ifAllWake = growth.replicas() == 0 || growth.isAdministration() ? 0 : ifAllWakeBytes;
       admit(growth, bytes + ifAllWake)
@@ -113,8 +114,26 @@ public final class MetadataMemory {
       pendingBytes += bytes;
       keepRoom();
     }
-    return new Reservation(
-        () -> ended(bytes, images.current().version() != before.version()), () -> timedOut(bytes));
+    return (response, failure) -> {
+      if (is(ErrorCode.REQUEST_TIMED_OUT, failure)) {
+        timedOut(bytes);
+      } else if (is(ErrorCode.POLICY_VIOLATION, failure)
+          || images.current().version() == before.version()) {
+        ended(bytes, 0);
+      } else {
+        ended(bytes, bytesOf(MetadataGrowth.after(request, response, before, defaults)));
+      }
+    };
+  }
+
+  private static long bytesOf(MetadataGrowth growth) {
+    return growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
+  }
+
+  private static boolean is(ErrorCode error, @Nullable Throwable failure) {
+    return failure != null
+        && CompletionCause.of(failure) instanceof WireException refusal
+        && refusal.error() == error;
   }
 
   /** Internal topics have the most room, because everybody's groups and transactions need them. */
@@ -143,9 +162,9 @@ public final class MetadataMemory {
         .orElse(0);
   }
 
-  private synchronized void ended(long bytes, boolean mayHaveAdded) {
+  private synchronized void ended(long bytes, long added) {
     pendingBytes -= bytes;
-    unmeasuredBytes += mayHaveAdded ? bytes : 0;
+    unmeasuredBytes += added;
     keepRoom();
   }
 

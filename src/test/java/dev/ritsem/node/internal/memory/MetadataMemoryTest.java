@@ -138,19 +138,50 @@ class MetadataMemoryTest {
     long half = budget.accountLimit() / 2;
     MetadataMemory.Reservation refusedLater = memory.reserve(creationOf("a", 100));
     assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isPresent();
-    refusedLater.end().run();
+    refusedLater.end(null, null);
     assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isEmpty();
 
     MetadataMemory.Reservation created = memory.reserve(creationOf("a", 100));
     cluster.created("a", 100, 1);
     images.publish(cluster.image);
-    created.end().run();
+    created.end(null, null);
     assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isPresent();
     assertThat(budget.admit("alice", MemoryUse.GROUPS, 1_000)).isEmpty();
 
     // This node has none of their replicas.
     memory.measure();
     assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isEmpty();
+  }
+
+  @Test
+  void whatTheControllerDidNotAddDoesNotCountAgainstALargeUser() {
+    images.publish(cluster.image);
+    long half = budget.accountLimit() / 2;
+    NewTopic large = new NewTopic("large", 100, 1, Map.of());
+    NewTopic invalid = new NewTopic("in valid", 100, 1, Map.of());
+    NewTopic small = new NewTopic("small", 1, 1, Map.of());
+
+    decideWhileTheImageChanges(new CreateTopics(List.of(large), true));
+    assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isEmpty();
+    decideWhileTheImageChanges(new CreateTopics(List.of(invalid, small), false));
+    assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isEmpty();
+    decideWhileTheImageChanges(new CreateTopics(List.of(large), false));
+    assertThat(budget.admit("mallory", MemoryUse.GROUPS, half)).isPresent();
+  }
+
+  private void decideWhileTheImageChanges(ControllerRequest<?> asked) {
+    Controller deciding =
+        new Controller() {
+          @Override
+          public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+            R response = cluster.commit(cluster.core.decide(cluster.image, request));
+            cluster.created("other" + cluster.image.version(), 1, 1);
+            images.publish(cluster.image);
+            return CompletableFuture.completedFuture(response);
+          }
+        };
+    assertThat(new BudgetedController(deciding, memory).ask(asked, Duration.ofSeconds(1)))
+        .isCompleted();
   }
 
   @Test
@@ -255,7 +286,7 @@ class MetadataMemoryTest {
     images.publish(cluster.image);
     memory.measure();
     try {
-      memory.reserve(request).end().run();
+      memory.reserve(request).end(null, null);
       return true;
     } catch (WireException refused) {
       return false;

@@ -148,9 +148,10 @@ public final class KeyCollisions {
     }
   }
 
-  /** Such keys do not collide, and each leaves its run from the end. */
+  /** Such keys do not collide, and each leaves its run from the end. A slot ignores the sign. */
   private static boolean countDown(int[] hashes) {
-    return IntStream.range(1, hashes.length).allMatch(i -> hashes[i] == hashes[i - 1] - 1);
+    return Arrays.stream(hashes).allMatch(hash -> hash >= 0)
+        && IntStream.range(1, hashes.length).allMatch(i -> hashes[i] == hashes[i - 1] - 1);
   }
 
   /** Counts the steps by which a collection grows that is full with these elements. */
@@ -162,17 +163,22 @@ public final class KeyCollisions {
     }
     long steps = 0;
     long visits = 0;
-    for (int start = taken.nextSetBit(0); start >= 0; ) {
-      int end = taken.nextClearBit(start);
-      long distance = 0;
-      for (int slot = start; slot < end; slot++) {
+    long run = 0;
+    long distance = 0;
+    // From a free slot once around, because a run goes on at the start of the table.
+    int free = taken.nextClearBit(0);
+    for (int i = 1; i <= distances.length; i++) {
+      int slot = (free + i) % distances.length;
+      if (taken.get(slot)) {
+        run++;
         distance += distances[slot];
+      } else {
+        // Each element that leaves a run of taken slots visits the rest, and moves the displaced.
+        visits += run * run / 2;
+        steps += run * run / 2 + run * distance;
+        run = 0;
+        distance = 0;
       }
-      // Each element that leaves a run of taken slots visits the rest, and moves the displaced.
-      long run = (long) end - start;
-      visits += run * run / 2;
-      steps += run * run / 2 + run * distance;
-      start = taken.nextSetBit(end);
     }
     return steps > STEPS_MAX || visits > VISITS_MAX;
   }

@@ -17,6 +17,7 @@ import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.transport.ClientNetwork;
 import dev.ritsem.wire.transport.ConnectionMemory;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
+import dev.ritsem.wire.transport.DirectPool;
 import dev.ritsem.wire.transport.FrameConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -442,7 +443,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       decode(holder, start, length);
     } else if (parts.rounds().culprits().contain(account)) {
       undecoded = holder.retainedSlice(start, length);
-      memory.reserve(length);
+      memory.reserve(DirectPool.bytesTaken(length));
       awaitTurn(parts.rounds().culprits(), this::decodeInTurn);
     } else {
       round.run(account, () -> decode(holder, start, length));
@@ -482,7 +483,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     ByteBuf frame = undecoded;
     if (frame != null) {
       undecoded = null;
-      memory.release(frame.readableBytes());
+      memory.release(DirectPool.bytesTaken(frame.readableBytes()));
       try {
         use.accept(frame);
       } finally {

@@ -4,7 +4,6 @@ import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.OperationLimit;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -43,18 +42,8 @@ public final class EventLoops {
                   + " to completion. 0: one thread per two cores, but at most one per 64 MB of heap.")
           .build();
 
-  private static final int PAGE_BYTES = 8_192;
-
-  /**
-   * Pool chunks of 4 MB: requests of up to 1 MB, which clients usually keep to, come out of them.
-   */
-  private static final int CHUNK_ORDER = 9;
-
-  /** Buffers of one size that a loop keeps at hand. */
-  private static final int CACHED_BUFFERS = 128;
-
   private final MultiThreadIoEventLoopGroup group;
-  private final PooledByteBufAllocator allocator;
+  private final ByteBufAllocator allocator;
   private final List<EventLoop> loops = new ArrayList<>();
 
   /** One loop beside the others; made with its first use. */
@@ -62,9 +51,7 @@ public final class EventLoops {
 
   private EventLoops(int count, String name, boolean daemon) {
     this.group = group(count, name, daemon);
-    this.allocator =
-        new PooledByteBufAllocator(
-            true, 0, count, PAGE_BYTES, CHUNK_ORDER, CACHED_BUFFERS, CACHED_BUFFERS, false);
+    this.allocator = DirectPool.create(count);
     for (EventExecutor loop : group) {
       loops.add((EventLoop) loop);
     }

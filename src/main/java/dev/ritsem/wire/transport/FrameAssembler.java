@@ -232,10 +232,11 @@ public final class FrameAssembler {
     if (length >= LARGE_FRAME_BYTES) {
       readBytes = READ_BYTES_AFTER_LARGE_FRAME;
     }
-    int capacity = memory.isShort() ? READ_BYTES_MIN : firstBytes;
-    checkRoom(Math.min(length, capacity));
-    ByteBuf frame = bytes.alloc().directBuffer(Math.min(length, capacity), length);
-    memory.reserveIncomplete(frame.capacity());
+    int capacity = Math.min(length, memory.isShort() ? READ_BYTES_MIN : firstBytes);
+    int taken = DirectPool.bytesTaken(capacity);
+    checkRoom(taken);
+    ByteBuf frame = bytes.alloc().directBuffer(capacity, length);
+    memory.reserveIncomplete(taken);
     partial = frame;
     partialLength = length;
   }
@@ -276,8 +277,9 @@ public final class FrameAssembler {
             ? Math.max(SHORT_STEP_BYTES_MIN, frame.capacity() / 4)
             : 3L * frame.capacity();
     int capacity = (int) Math.min(partialLength, frame.capacity() + more);
-    checkRoom(capacity - frame.capacity());
-    memory.reserveIncomplete(capacity - frame.capacity());
+    int taken = DirectPool.bytesTaken(capacity) - DirectPool.bytesTaken(frame.capacity());
+    checkRoom(taken);
+    memory.reserveIncomplete(taken);
     ByteBuf larger = frame.alloc().directBuffer(capacity, partialLength);
     larger.writeBytes(frame);
     frame.release();

@@ -203,8 +203,8 @@ public final class FrameSender {
     ByteBuf buffer = pending;
     if (buffer != null) {
       pending = null;
-      // A small frame keeps its whole buffer.
-      unsentBytes += buffer.writableBytes();
+      // A frame keeps all that its buffer takes.
+      unsentBytes += DirectPool.bytesTaken(buffer.capacity()) - buffer.writerIndex();
       if (buffer.isReadable()) {
         write(buffer, buffer.readableBytes());
       } else {

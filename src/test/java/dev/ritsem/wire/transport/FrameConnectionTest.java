@@ -56,6 +56,18 @@ class FrameConnectionTest {
   }
 
   @Test
+  void aFrameThatTakesAChunkOfThePoolIsChargedWithIt() {
+    RequestMemory requests = new RequestMemory(126 << 20);
+    EmbeddedChannel channel = accepted(requests, new SharedBudget<>(Long.MAX_VALUE));
+
+    channel.writeInbound(Unpooled.buffer().writeInt(2_100_000).writeZero(1_100_000));
+
+    assertThat(requests.reservedBytes()).isEqualTo(4 << 20);
+    channel.finishAndReleaseAll();
+    assertThat(requests.reservedBytes()).isZero();
+  }
+
+  @Test
   void aHugeFrameBeyondItsShareNeedsRoomInTheMemoryBudget() {
     for (int budgetMb : new int[] {8, 64}) {
       EmbeddedChannel channel =

@@ -63,6 +63,17 @@ class FrameSenderTest {
   }
 
   @Test
+  void aFrameThatTakesAChunkOfThePoolIsChargedWithIt() {
+    Client client = new Client("alice");
+    client.sender.write(2_100_000, to -> to.position(to.limit()));
+    client.sender.flushIfLarge();
+    assertThat(budget.used()).isEqualTo(4 << 20);
+
+    client.read();
+    assertThat(budget.used()).isZero();
+  }
+
+  @Test
   void whenDescriptorsAreShortTheUserWithTheMostSlicesLosesConnections() {
     Client modest = new Client("bob");
     modest.fetch(50, 9_000);

@@ -21,8 +21,8 @@ import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -49,7 +49,7 @@ public final class DelayedDelivery {
   private final Clock clock;
   private final BiConsumer<Long, Runnable> scheduler;
   private final FairExecutor readers;
-  private final Set<Key> running = ConcurrentHashMap.newKeySet();
+  private final Map<Key, DelayedPartition> running = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /** The topics that {@link #delayTopics} were found in. Used by one check after the other. */
@@ -157,6 +157,7 @@ public final class DelayedDelivery {
     if (closed) {
       return;
     }
+    running.values().forEach(DelayedPartition::endIfWaitingInVain);
     delayTopics().forEach(this::check);
     scheduler.accept(CHECK_INTERVAL_MS, this::check);
   }
@@ -194,10 +195,13 @@ public final class DelayedDelivery {
   private void deliverTo(Partition target, int leaderEpoch, TopicImage delayed, int step) {
     for (int n = target.id().partition(); n < delayed.partitions().size(); n += step) {
       Key key = new Key(delayed.id(), n, leaderEpoch);
-      if (running.add(key)) {
+      if (!running.containsKey(key)) {
         Executor blocking = readers.of(delayed.id());
         DelayTopic source = new DelayTopic(delayed, n, images, brokers, groups, blocking);
-        step(key, new DelayedPartition(source, target, leaderEpoch, memory, clock, blocking));
+        DelayedPartition partition =
+            new DelayedPartition(source, target, leaderEpoch, memory, clock, blocking);
+        running.put(key, partition);
+        step(key, partition);
       }
     }
   }

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -114,6 +115,9 @@ final class DelayedPartition {
   /** The step that runs, or the last one; null before the first. */
   private @Nullable Step last;
 
+  /** The step that was asked for last; null before the first. */
+  private volatile @Nullable Asked asked;
+
   /** Null unless the state is being searched in the target's log. */
   private @Nullable Search search;
 
@@ -149,6 +153,13 @@ final class DelayedPartition {
    * @param start the first offset of the delay partition
    */
   private record Search(DeliveredRecords newest, long next, long end, long start) {}
+
+  /**
+   * A step that was asked for.
+   *
+   * @param waits whoever clears it decides: the step begins, or it never does
+   */
+  private record Asked(AtomicBoolean waits, CompletableFuture<Long> result) {}
 
   /** The memory and the time of one step. */
   private final class Step {
@@ -226,18 +237,27 @@ final class DelayedPartition {
   /** Returns after how many ms the next step is due, or {@link #ENDED}. */
   CompletionStage<Long> step() {
     long bytes = last == null ? COPIES * READ_BYTES : last.wantedBytes;
-    return budget
-        .transients()
-        .background()
-        .run(
-            accountOf(target),
-            bytes,
-            blocking,
-            turn -> {
-              memory.use();
-              last = new Step(turn);
-              return last.run();
-            })
+    AtomicBoolean waits = new AtomicBoolean(true);
+    CompletableFuture<Long> result =
+        budget
+            .transients()
+            .background()
+            .run(
+                accountOf(target),
+                bytes,
+                blocking,
+                turn -> {
+                  if (!waits.getAndSet(false)) {
+                    return CompletableFuture.completedFuture(ENDED);
+                  }
+                  memory.use();
+                  last = new Step(turn);
+                  return last.run();
+                });
+    asked = new Asked(waits, result);
+    return result
+        .exceptionallyCompose(
+            failure -> result.isCancelled() ? CompletableFuture.completedFuture(ENDED) : result)
         .whenComplete(
             (nextMs, failure) -> {
               if (schedule != null) {
@@ -246,14 +266,29 @@ final class DelayedPartition {
             });
   }
 
+  /**
+   * Ends a step that still waits for its turn, if the delay topic or the leadership is gone. A step
+   * that has begun goes on. Any thread.
+   */
+  void endIfWaitingInVain() {
+    Asked step = asked;
+    if (step != null && !isWanted(target.view()) && step.waits().getAndSet(false)) {
+      memory.release();
+      step.result().cancel(false);
+    }
+  }
+
+  private boolean isWanted(PartitionView view) {
+    return view.role() == Role.LEADER
+        && view.leaderEpoch() == leaderEpoch
+        && view.config().value(TopicSettings.DELAYED_DELIVERY)
+        && source.goesTo(target.id());
+  }
+
   private CompletionStage<Long> work(Step step) {
     PartitionView view = target.view();
     LogView targetLog = view.log();
-    if (view.role() != Role.LEADER
-        || view.leaderEpoch() != leaderEpoch
-        || targetLog == null
-        || !view.config().value(TopicSettings.DELAYED_DELIVERY)
-        || !source.goesTo(target.id())) {
+    if (targetLog == null || !isWanted(view)) {
       memory.release();
       return CompletableFuture.completedFuture(ENDED);
     }

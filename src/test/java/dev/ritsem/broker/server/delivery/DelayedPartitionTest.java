@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
@@ -14,8 +15,11 @@ import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.server.handler.LedPartition;
+import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Replaced;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
@@ -24,12 +28,15 @@ import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.routing.WithExpiredTag;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -67,6 +74,9 @@ class DelayedPartitionTest {
 
   /** The offset after the furthest one that was fetched. */
   private long fetchedTo;
+
+  /** Requests are answered when it is complete. */
+  private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
 
   private long fetchMs = 30;
   private boolean areExpiredWanted;
@@ -211,6 +221,69 @@ class DelayedPartitionTest {
     assertThat(delivered()).hasSize(50).allMatch(offset -> rankOf(offset) >= RECORDS - 50);
   }
 
+  @Test
+  void aCheckRemovesStepsThatWaitInVain() {
+    turnDelivery(true);
+    CompletableFuture<Void> busy = occupyTheLane();
+    Queue<Runnable> timers = new ArrayDeque<>();
+    List<Runnable> begun = new ArrayList<>();
+    new DelayedDelivery(
+            Replaced.methods(Replicas.class, new LedPartitions(), Map.of("find", all -> target)),
+            controller.publisher(),
+            (broker, api, request, version) -> new CompletableFuture<>(),
+            groups(),
+            budget,
+            clock,
+            (delayMs, task) -> timers.add(task),
+            new FairExecutor(begun::add, 2))
+        .start();
+    timers.remove().run();
+
+    turnDelivery(false);
+    timers.remove().run();
+    busy.complete(null);
+
+    assertThat(begun).isEmpty();
+    turnDelivery(true);
+    timers.remove().run();
+    assertThat(begun).as("delivery begins anew").hasSize(1);
+  }
+
+  @Test
+  void aStepThatWaitsInVainEndsAndGivesItsRecordsUp() {
+    DelayedPartition partition = leading(100_000);
+    while (fetchedTo < RECORDS) {
+      step(partition);
+    }
+    CompletableFuture<Void> busy = occupyTheLane();
+    CompletionStage<Long> waiting = partition.step();
+    partition.endIfWaitingInVain();
+    assertThat(waiting).isNotDone();
+
+    target.follow();
+    partition.endIfWaitingInVain();
+
+    assertThat(waiting).isCompletedWithValue(DelayedPartition.ENDED);
+    busy.complete(null);
+    assertThat(budget.transients().used()).isZero();
+  }
+
+  /** Its successor must not begin before it has ended. */
+  @Test
+  void aStepThatHasBegunIsNotEndedEarly() {
+    DelayedPartition partition = leading(0);
+    answers = new CompletableFuture<>();
+    CompletionStage<Long> begun = partition.step();
+
+    turnDelivery(false);
+    partition.endIfWaitingInVain();
+
+    assertThat(begun).isNotDone();
+    answers.complete(null);
+    assertThat(begun).isCompletedWithValue(0L);
+    assertThat(partition.step()).isCompletedWithValue(DelayedPartition.ENDED);
+  }
+
   private static long rankOf(long offset) {
     return offset * 77 % RECORDS;
   }
@@ -229,9 +302,7 @@ class DelayedPartitionTest {
   }
 
   private DelayedPartition leading(long dueInMs) {
-    target.configure(
-        LogConfig.of(Map.of("ritsem.delayed.delivery.enable", "true"), Settings.defaults()));
-    CoordinatorTopic groups = new CoordinatorTopic(SystemTopics.CONSUMER_OFFSETS, 1, 1, Map.of());
+    turnDelivery(true);
     long firstDueMs = 1_700_000_000_000L + dueInMs;
     DelayTopic source =
         new DelayTopic(
@@ -239,11 +310,34 @@ class DelayedPartitionTest {
             0,
             controller.publisher(),
             (broker, api, request, version) ->
-                CompletableFuture.completedFuture(answer(request, firstDueMs)),
-            new CoordinatorLocator(groups, controller.publisher(), controller, clock),
+                answers.thenApply(now -> answer(request, firstDueMs)),
+            groups(),
             Runnable::run);
     return new DelayedPartition(
         source, target, target.view().leaderEpoch(), budget, clock, Runnable::run);
+  }
+
+  private void turnDelivery(boolean on) {
+    target.configure(
+        LogConfig.of(Map.of("ritsem.delayed.delivery.enable", "" + on), Settings.defaults()));
+  }
+
+  private CoordinatorLocator groups() {
+    CoordinatorTopic groups = new CoordinatorTopic(SystemTopics.CONSUMER_OFFSETS, 1, 1, Map.of());
+    return new CoordinatorLocator(groups, controller.publisher(), controller, clock);
+  }
+
+  /** Lets no step of the target's topic begin until the result is completed. */
+  private CompletableFuture<Void> occupyTheLane() {
+    budget.transients().limitTo(8 << 20);
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    assertThat(
+            budget
+                .transients()
+                .background()
+                .run("(delayed records of t)", 3 << 20, Runnable::run, turn -> busy))
+        .isNotDone();
+    return busy;
   }
 
   private ApiMessage answer(ApiMessage request, long firstDueMs) {

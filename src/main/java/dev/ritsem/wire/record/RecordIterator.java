@@ -86,7 +86,10 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     return bounded(batch, Math.max(BOUNDED_BYTES_MAX, batch.sizeInBytes()));
   }
 
-  /** The same with another limit for a record. */
+  /**
+   * The same with another limit for a record, and for the objects of its headers. A lower one is
+   * only for new batches, because it also cuts records that brokers must be able to read.
+   */
   public static RecordIterator bounded(RecordBatch batch, int recordBytesMax) {
     return over(batch, Integer.MAX_VALUE, recordBytesMax);
   }
@@ -154,7 +157,8 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   /**
    * Like {@link #next()}.
    *
-   * @param beforeReading gets the record's size, unless the record exceeds the bound
+   * @param beforeReading gets the record's size, unless the record exceeds the bound. With a bound,
+   *     it gets the size again with the objects of the headers, before these are read
    */
   public LogRecord next(IntConsumer beforeReading) {
     if (!hasNext()) {
@@ -210,7 +214,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     ByteBuffer key = readBytes(partMax());
     ByteBuffer value = readBytes(valueBytesMax);
     int headerCount = records.readVarint();
-    List<RecordHeader> headers = readHeaders(headerCount);
+    List<RecordHeader> headers = readHeaders(headerCount, length, beforeReading);
     if (headers == null) {
       return skipRecord(offset, timestamp, end);
     }
@@ -244,7 +248,8 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   }
 
   /** Null if they exceed a bound; the rest of the record is then unread. */
-  private @Nullable List<RecordHeader> readHeaders(int headerCount) {
+  private @Nullable List<RecordHeader> readHeaders(
+      int headerCount, int length, IntConsumer beforeReading) {
     if (headerCount == 0) {
       return List.of();
     }
@@ -252,8 +257,12 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
       throw new MalformedRecordsException("invalid header count " + headerCount);
     }
     boolean isBounded = recordBytesMax < Integer.MAX_VALUE;
-    if (isBounded && headerCount > BOUNDED_HEADERS_MAX) {
-      return null;
+    if (isBounded) {
+      long objectBytes = (long) headerCount * LogRecord.OBJECT_BYTES;
+      if (headerCount > BOUNDED_HEADERS_MAX || objectBytes > recordBytesMax) {
+        return null;
+      }
+      beforeReading.accept((int) Math.min(Integer.MAX_VALUE, length + objectBytes));
     }
     List<RecordHeader> headers = new ArrayList<>();
     long keptBytes = 0;

@@ -40,6 +40,7 @@ import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordError;
+import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -47,6 +48,7 @@ import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -356,6 +358,23 @@ class KeyedLeaderTest {
             new BatchBuilder(Compression.GZIP),
             0,
             List.of(new Numbered("a", 1, "x".repeat(15 << 20))));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    add(batch);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10 << 20);
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.RECORD_LIST_TOO_LARGE);
+  }
+
+  @Test
+  void headersThatAreTooManyForTheHeapAreNotRead() {
+    useSmallestHeap();
+    BatchBuilder builder = new BatchBuilder(Compression.NONE);
+    RecordHeader empty = new RecordHeader("", ByteBuffer.allocate(0));
+    builder.append(
+        0, UTF_8.encode("a"), null, Collections.nCopies(RecordIterator.BOUNDED_HEADERS_MAX, empty));
+    ByteBuffer batch = builder.build();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
 

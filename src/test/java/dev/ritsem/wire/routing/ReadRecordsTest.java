@@ -61,6 +61,20 @@ class ReadRecordsTest {
   }
 
   @Test
+  void theObjectsOfHeadersAreAnnounced() {
+    try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+      builder.append(0, null, null, Collections.nCopies(100_000, new RecordHeader("", null)));
+      List<Long> announced = new ArrayList<>();
+
+      ReadRecords read = ReadRecords.ofIntact(builder.build(), 0, List.of(), 1, announced::add);
+
+      assertThat(read.records().get(0).isWhole()).isTrue();
+      assertThat(Collections.max(announced))
+          .isGreaterThanOrEqualTo(read.records().get(0).record().bytesInMemory());
+    }
+  }
+
+  @Test
   void ordinaryBatchesBeforeALargeRecordNeedNoMemory() {
     ByteBuffer batches = joined(batch(0, "x".repeat(1_000_000)), batch(1, "x".repeat(1_500_000)));
 

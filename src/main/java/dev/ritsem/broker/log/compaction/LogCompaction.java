@@ -61,6 +61,7 @@ public final class LogCompaction implements LogWork {
   private final CleanableLog target;
   private final CleanerLimits limits;
   private final PeakMemory memory;
+  private final long salt;
   private final boolean deletionsExpire;
   private final long nowMs;
   private final Disk disk;
@@ -86,18 +87,23 @@ public final class LogCompaction implements LogWork {
    */
   public static LogCompaction begin(
       Log log, CleanableLog target, CleanerLimits limits, boolean deletionsExpire) {
-    return begin(log, target, limits, PeakMemory.uncharged(), deletionsExpire);
+    return begin(log, target, limits, PeakMemory.uncharged(), /* salt= */ 0, deletionsExpire);
   }
 
-  /** The same within a node, whose memory is charged with large batches during each step. */
+  /**
+   * The same within a node, whose memory is charged with large batches during each step.
+   *
+   * @param salt a number that producers cannot predict; it does not change the result
+   */
   public static LogCompaction begin(
       Log log,
       CleanableLog target,
       CleanerLimits limits,
       PeakMemory memory,
+      long salt,
       boolean deletionsExpire) {
     return new LogCompaction(
-        log, log.cleaning().begin(target), target, limits, memory, deletionsExpire);
+        log, log.cleaning().begin(target), target, limits, memory, salt, deletionsExpire);
   }
 
   private LogCompaction(
@@ -106,6 +112,7 @@ public final class LogCompaction implements LogWork {
       CleanableLog target,
       CleanerLimits limits,
       PeakMemory memory,
+      long salt,
       boolean deletionsExpire) {
     this.log = log;
     this.disk = log.disk();
@@ -116,6 +123,7 @@ public final class LogCompaction implements LogWork {
     this.target = target;
     this.limits = limits;
     this.memory = memory;
+    this.salt = salt;
     this.deletionsExpire = deletionsExpire;
     this.nowMs = log.nowMs();
   }
@@ -214,7 +222,7 @@ public final class LogCompaction implements LogWork {
     // An interrupted compaction may not have flushed its last swap, on which this result builds.
     disk.forceDirectory(log.directory());
     long keysMax = target.upToOffset() - target.firstDirtyOffset();
-    OffsetMap map = OffsetMap.forKeys(keysMax, limits.offsetMapBytes(), limits.loadFactor());
+    OffsetMap map = OffsetMap.forKeys(keysMax, limits.offsetMapBytes(), limits.loadFactor(), salt);
     SegmentCopy.Buffers all =
         new SegmentCopy.Buffers(
             ByteBuffer.allocate(limits.bufferBytes()),

@@ -11,7 +11,9 @@ import java.security.MessageDigest;
  * Two keys that share these bits would be taken for one; that happens neither by chance nor, with
  * this digest, on purpose.
  *
- * <p>Open addressing with linear probing; entries are never removed. Not thread-safe.
+ * <p>Open addressing with linear probing; entries are never removed. The hash is salted, so that no
+ * producer can choose keys whose slots are neighbors. What the map holds and when it is full do not
+ * depend on the salt. Not thread-safe.
  */
 final class OffsetMap {
   static final int ENTRY_BYTES = 3 * Long.BYTES;
@@ -26,16 +28,18 @@ final class OffsetMap {
 
   private final int slotCount;
   private final int sizeMax;
+  private final byte[] salt;
   private final MessageDigest digest;
   private final byte[] hash;
   private final ByteBuffer hashLongs;
   private int size;
   private long latestOffset = NO_OFFSET;
 
-  private OffsetMap(int slotCount, int sizeMax) {
+  private OffsetMap(int slotCount, int sizeMax, long salt) {
     this.slotCount = slotCount;
     this.sizeMax = sizeMax;
     this.slots = new long[slotCount * LONGS_PER_SLOT];
+    this.salt = ByteBuffer.allocate(Long.BYTES).putLong(salt).array();
     this.digest = Sha256.newDigest();
     this.hash = new byte[digest.getDigestLength()];
     this.hashLongs = ByteBuffer.wrap(hash);
@@ -47,13 +51,14 @@ final class OffsetMap {
    * @param keysMax maximum number of keys
    * @param bytesMax maximum memory; fewer keys use less
    * @param loadFactor maximum share of used slots, from 0 to 1
+   * @param salt a number that producers cannot predict
    */
-  static OffsetMap forKeys(long keysMax, long bytesMax, double loadFactor) {
+  static OffsetMap forKeys(long keysMax, long bytesMax, double loadFactor, long salt) {
     double wanted = Math.ceil((double) keysMax / Math.max(loadFactor, 0.01)) + 1;
     long allowed = Math.min(SLOTS_MAX, bytesMax / ENTRY_BYTES);
     int slots = (int) Math.max(SLOTS_MIN, Math.min(wanted, (double) allowed));
     // One slot always stays free: it ends the search for a missing key.
-    return new OffsetMap(slots, Math.max(1, Math.min(slots - 1, (int) (slots * loadFactor))));
+    return new OffsetMap(slots, Math.max(1, Math.min(slots - 1, (int) (slots * loadFactor))), salt);
   }
 
   /**
@@ -107,7 +112,8 @@ final class OffsetMap {
   }
 
   /** The position of the key's slot, or of a free one if the key is missing. */
-  private int find(ByteBuffer key) {
+  int find(ByteBuffer key) {
+    digest.update(salt);
     digest.update(key.duplicate());
     try {
       digest.digest(hash, 0, hash.length);

@@ -118,7 +118,8 @@ public final class LocalReplicas implements Replicas {
    * @param controller decides on proposed ISRs
    * @param brokerEpoch of this broker's registration in its present life; -1 before that. While the
    *     image has another one, this broker does not become leader
-   * @param salts unpredictable numbers, for the digests by which replicas are compared
+   * @param salts unpredictable numbers, for compaction and for the digests by which replicas are
+   *     compared
    * @param host where the replicas' actors live
    * @param extensions a replica gets the first one that applies to its topic
    */

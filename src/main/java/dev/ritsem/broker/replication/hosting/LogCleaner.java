@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
       Supplier<ClusterImage> image,
       ReplicaRegistry registry,
       Clock clock,
+      LongSupplier salts,
       Executor blockingIo) {}
 
   /** A log that is dirty enough. */
@@ -284,11 +286,12 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     ReplicaHandle partition = found.partition();
     CleanerLimits limits = CleanerLimits.of(settings);
     PeakMemory memory = new PeakMemory(partition.memory().transients(), ACCOUNT);
+    long salt = parts.salts().getAsLong();
     boolean deletionsExpire = areAllInSync(partition);
     CompletionStage<Optional<LogCompaction>> begun =
         partition.runOnLog(
             "a compaction",
-            log -> LogCompaction.begin(log, found.target(), limits, memory, deletionsExpire));
+            log -> LogCompaction.begin(log, found.target(), limits, memory, salt, deletionsExpire));
     RunningCompaction run =
         new RunningCompaction(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);

@@ -87,6 +87,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       List<ReplicaDirectory> directories,
       ReplicaRegistry registry,
       Clock clock,
+      LongSupplier salts,
       Executor blockingIo,
       CompletableFuture<Done> allOpened,
       LongSupplier brokerEpoch,
@@ -114,6 +115,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
                     parts.image(),
                     parts.registry(),
                     parts.clock(),
+                    parts.salts(),
                     parts.blockingIo())),
             "cleaner");
     every(OpenFileChecks.INTERVAL, Work.FILE_CHECK);

@@ -241,6 +241,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
                     parts.placement().directories(),
                     parts.registry(),
                     node.leading().clock(),
+                    parts.salts(),
                     parts.blockingIo(),
                     allOpened,
                     parts.brokerEpoch(),

@@ -30,7 +30,7 @@ class BatchCleanerTest {
   private static final long RETENTION_MS = 1_000;
   private static final long PRODUCER = 7;
 
-  private final OffsetMap newest = OffsetMap.forKeys(100, 1 << 20, 0.9);
+  private final OffsetMap newest = OffsetMap.forKeys(100, 1 << 20, 0.9, 0);
   private final ProducerStates producers = new ProducerStates(new TopicPartition("t", 0));
   private final List<AbortedTransaction> indexed = new ArrayList<>();
 

@@ -67,6 +67,7 @@ class HugeBatchTest extends LogFixture {
             log.cleaning().candidate(0),
             new CleanerLimits(1 << 12, 0.9, 4096, 1 << 20),
             new PeakMemory(budget, "cleaner"),
+            /* salt= */ 0,
             /* deletionsExpire= */ true);
 
     assertThat(firstPause(compaction)).as("reading").isInstanceOf(LogWork.Later.class);

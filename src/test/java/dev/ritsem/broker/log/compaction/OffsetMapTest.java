@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class OffsetMapTest {
@@ -17,7 +18,7 @@ class OffsetMapTest {
         20,
         seed -> {
           Random random = Seeds.random(seed);
-          OffsetMap map = OffsetMap.forKeys(500, 1 << 20, 0.9);
+          OffsetMap map = OffsetMap.forKeys(500, 1 << 20, 0.9, seed);
           Map<Integer, Long> plain = new HashMap<>();
           for (long offset = 0; offset < 2_000; offset++) {
             int key = random.nextInt(500);
@@ -34,7 +35,7 @@ class OffsetMapTest {
 
   @Test
   void respectsTheMemoryLimitAndThenRejectsKeys() {
-    OffsetMap map = OffsetMap.forKeys(Long.MAX_VALUE, 100L * OffsetMap.ENTRY_BYTES, 0.9);
+    OffsetMap map = OffsetMap.forKeys(Long.MAX_VALUE, 100L * OffsetMap.ENTRY_BYTES, 0.9, 0);
 
     int taken = 0;
     while (map.put(key(taken), taken)) {
@@ -50,16 +51,27 @@ class OffsetMapTest {
 
   @Test
   void usesOnlyTheMemoryThatItsKeysNeed() {
-    assertThat(OffsetMap.forKeys(10, 1 << 30, 0.5).sizeMax()).isBetween(10, 12);
+    assertThat(OffsetMap.forKeys(10, 1 << 30, 0.5, 0).sizeMax()).isBetween(10, 12);
   }
 
   @Test
   void hasRoomForAKeyWithAnyMemoryLimit() {
-    OffsetMap map = OffsetMap.forKeys(10, 1, 0.0);
+    OffsetMap map = OffsetMap.forKeys(10, 1, 0.0, 0);
 
     assertThat(map.put(key(1), 7)).isTrue();
     assertThat(map.put(key(2), 8)).isFalse();
     assertThat(map.get(key(2))).isEqualTo(OffsetMap.NO_OFFSET);
+  }
+
+  @Test
+  void keysThatCrowdInOneMapAreSpreadInAnother() {
+    OffsetMap known = OffsetMap.forKeys(10_000, 1 << 20, 0.9, 1);
+    OffsetMap other = OffsetMap.forKeys(10_000, 1 << 20, 0.9, 2);
+
+    int[] crowding = IntStream.range(0, 20_000).filter(i -> known.find(key(i)) < 300).toArray();
+
+    assertThat(crowding).hasSizeGreaterThan(100);
+    assertThat(IntStream.of(crowding).filter(i -> other.find(key(i)) < 300)).hasSizeLessThan(10);
   }
 
   private static ByteBuffer key(int number) {

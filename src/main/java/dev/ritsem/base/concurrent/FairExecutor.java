@@ -345,7 +345,7 @@ public final class FairExecutor {
     }
   }
 
-  /** Returns false if the target is full or has stopped: a task that ends has nobody to tell. */
+  /** Returns false if the target is full or has stopped: a task that ends has no caller to tell. */
   private boolean handOn(Runnable runner) {
     try {
       target.execute(runner);

@@ -65,7 +65,12 @@ final class KnownSchemas {
       long length,
       boolean isUnavailable) {}
 
-  private record IdOfAccount(String account, int id) {}
+  private record IdOfAccount(String account, int id) implements Comparable<IdOfAccount> {
+    @Override
+    public int compareTo(IdOfAccount other) {
+      return id != other.id ? Integer.compare(id, other.id) : account.compareTo(other.account);
+    }
+  }
 
   /** What one account waits for. Guarded by the {@link KnownSchemas}. */
   private static final class Backlog {

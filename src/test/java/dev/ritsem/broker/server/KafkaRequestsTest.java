@@ -36,8 +36,8 @@ class KafkaRequestsTest {
       Throwable rejection = catchThrowable(() -> KafkaRequests.parse(context, request));
 
       assertThat(rejection).isInstanceOf(InvalidRequestException.class);
-      assertThat(rejection.getMessage().length()).isLessThan(300);
-      assertThat(rejection.getCause().getCause().getMessage().length()).isLessThan(2_000);
+      assertThat(rejection).message().hasSizeLessThan(300);
+      assertThat(rejection).cause().cause().message().hasSizeLessThan(2_000);
     }
   }
 

@@ -118,7 +118,9 @@ final class LogTasks {
 
   /** Closed segments wait for a turn, except for a single one if the topic asks for flushes. */
   private static boolean flushesInTurn(Log log) {
-    return log.config().flushMessages() < Long.MAX_VALUE || log.config().flushMs() < Long.MAX_VALUE
+    boolean asksForFlushes =
+        log.config().flushMessages() < Long.MAX_VALUE || log.config().flushMs() < Long.MAX_VALUE;
+    return asksForFlushes
         ? log.endOfFlushStep(1) < Long.MAX_VALUE
         : log.hasUnflushedClosedSegments();
   }

@@ -157,7 +157,7 @@ final class DelayedPartition {
   /**
    * A step that was asked for.
    *
-   * @param waits whoever clears it decides: the step begins, or it never does
+   * @param waits cleared once, by the beginning of the step or by its cancellation
    */
   private record Asked(AtomicBoolean waits, CompletableFuture<Long> result) {}
 

@@ -43,6 +43,8 @@ public final class ResponseParts<T> {
   }
 
   /**
+   * The same with a choice of when the response is made.
+   *
    * @param isLazy whether the response is made as by {@link ResponseSender#sendLazilyWhenDone}
    */
   public static <T> ResponseParts<T> of(

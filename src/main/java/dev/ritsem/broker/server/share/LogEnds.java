@@ -5,6 +5,7 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.PayerTag;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.internals.ListOffsetsHandler;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.internals.LogContext;
 
@@ -30,15 +32,20 @@ public final class LogEnds {
     this.cluster = cluster;
   }
 
-  /** The high watermark of a partition; -1 if it is not known. */
-  public CompletionStage<Long> of(String topic, int partition) {
+  /**
+   * The high watermark of a partition; -1 if it is not known.
+   *
+   * @param payer the account of the user who asks, whose requests get a connection of their own
+   */
+  public CompletionStage<Long> of(String topic, int partition, String payer) {
     TopicImage image = TopicsImage.of(images.current()).find(topic);
     BrokerId leader = image == null ? null : image.leader(partition);
     if (leader == null) {
       return CompletableFuture.completedFuture(UNKNOWN);
     }
     TopicPartition id = new TopicPartition(topic, partition);
-    return cluster
+    return new ClusterClient(
+            PayerTag.on(ApiKeys.LIST_OFFSETS, cluster.brokers(), () -> payer), cluster.any())
         .at(
             leader,
             List.of(id),

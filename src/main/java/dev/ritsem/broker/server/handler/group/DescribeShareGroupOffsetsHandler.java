@@ -183,7 +183,9 @@ public final class DescribeShareGroupOffsetsHandler
     call.hold(group.groupId(), open.size());
     return Portions.all(
             Portions.of(open, LOOKUPS_IN_A_PORTION),
-            portion -> call.inTurn(() -> Portions.all(portion, this::lookUp)))
+            portion ->
+                call.inTurn(
+                    () -> Portions.all(portion, one -> lookUp(one, call.reply().account()))))
         .thenApply(
             done ->
                 new DescribeShareGroupOffsetsResponseGroup()
@@ -215,11 +217,11 @@ public final class DescribeShareGroupOffsetsHandler
     return topic;
   }
 
-  private CompletionStage<?> lookUp(Lookup one) {
+  private CompletionStage<?> lookUp(Lookup one, String payer) {
     return persister
         .summary(one.key())
         .thenCombine(
-            ends.of(one.topic(), one.key().partition()),
+            ends.of(one.topic(), one.key().partition(), payer),
             (state, end) -> answer(one.answer(), state, end))
         .exceptionally(failure -> refused(one.answer(), Refusal.of(failure)));
   }

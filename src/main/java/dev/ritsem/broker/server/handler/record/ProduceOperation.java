@@ -107,6 +107,10 @@ final class ProduceOperation {
   private final RequestContext context;
   private final Reply reply;
   private final String payer;
+
+  /** Whether another node sends it for a user, and sends it again if there is no response. */
+  private final boolean isPassedOn;
+
   private final PartitionLookup partitions;
   private final TransactionVerification verification;
   private final TopicSchemas schemas;
@@ -145,6 +149,10 @@ final class ProduceOperation {
     this.context = context;
     this.reply = reply;
     this.payer = context.payerOf(request, reply);
+    this.isPassedOn =
+        !payer.equals(reply.account())
+            && request.acks() != ACKS_NONE
+            && context.connection().remoteAddress() != null;
     this.partitions = partitions;
     this.verification = verification;
     this.schemas = schemas;
@@ -297,6 +305,7 @@ final class ProduceOperation {
     RecordBatch batch = RecordBatch.at(records, records.position());
     partition.checkAppendable(batch);
     if (invalidRecords > RECORD_ERRORS_MAX
+        || isGivenUp(part)
         || (batch.isCompressed()
             && (round.decompressed.areTooMany() || grownBytes > GROWN_BYTES_MAX))) {
       // A retriable error: the next request has fewer batches.
@@ -310,7 +319,9 @@ final class ProduceOperation {
       return check == null
           ? validate(records, rules, round, null)
           : check.validate(
-              scan -> validate(records, rules, round, scan), () -> requireRoom(round), reply::hold);
+              scan -> validate(records, rules, round, scan),
+              () -> requireRoomToWait(round),
+              reply::hold);
     } catch (PeakMemory.NoMemoryNow e) {
       partition.refused(batch, ErrorCode.REQUEST_TIMED_OUT);
       throw new BatchRejected(ErrorCode.REQUEST_TIMED_OUT, "No memory for the batch now");
@@ -320,6 +331,11 @@ final class ProduceOperation {
       }
       throw e;
     }
+  }
+
+  /** Whether a batch was not begun, and its node sends it again on another connection. */
+  private boolean isGivenUp(Part part) {
+    return isPassedOn && part.schemaCheck == null && context.connection().isLost();
   }
 
   private BatchRules rulesOf(String topic, BatchRules own) {
@@ -369,6 +385,13 @@ final class ProduceOperation {
    */
   private void requireRoom(Round round) {
     if (context.connection().isLost()) {
+      round.memory.requireRoom();
+    }
+  }
+
+  /** What a user has left behind does not stop the next connection of a node from being read. */
+  private void requireRoomToWait(Round round) {
+    if (isPassedOn || context.connection().isLost()) {
       round.memory.requireRoom();
     }
   }

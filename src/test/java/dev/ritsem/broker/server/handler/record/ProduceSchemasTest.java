@@ -71,6 +71,8 @@ class ProduceSchemasTest {
           memory,
           new ManualClock(SystemClock.INSTANCE.nowMs()));
 
+  private String sender = "User:ada";
+
   ProduceSchemasTest() {
     demand("id");
   }
@@ -212,6 +214,39 @@ class ProduceSchemasTest {
     assertThat(again.only().baseOffset()).isEqualTo(1);
   }
 
+  @Test
+  void whatANodeHasPassedOnAndGivenUpIsNotValidated() {
+    demand("full");
+    sender = "User:node";
+    Sent begun = send(connection, idempotent(0, 1));
+    Sent behind = send(connection, idempotent(1, 1));
+    connection.close();
+
+    registry.read(List.of());
+
+    assertThat(begun.only().baseOffset()).isZero();
+    assertThat(behind.error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(registry.readings).isEmpty();
+    Sent overtaking = send(new ClosableConnection(), idempotent(2, 1));
+    registry.read(List.of());
+    assertThat(overtaking.error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    Sent again = send(new ClosableConnection(), idempotent(1, 1));
+    registry.read(List.of());
+    assertThat(again.only().baseOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void whatANodePassesOnBeginsToWaitOnlyIfThePayerHasRoom() {
+    demand("full");
+    sender = "User:node";
+    var orphans = memory.transients().pin("User:ada", 10 << 20);
+
+    assertThat(send(connection, records(1)).error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+
+    orphans.release();
+    assertThat(send(connection, records(1)).isAnswered()).isFalse();
+  }
+
   private static SimpleRecord record(int schema) {
     return new SimpleRecord(ByteBuffer.allocate(6).put((byte) 0).putInt(schema).array());
   }
@@ -254,7 +289,7 @@ class ProduceSchemasTest {
                                         .toList()))
                         .iterator()));
     PayerTag.add(request, "User:ada");
-    Sent sent = new Sent(new CompletableFuture<>(), new AtomicLong());
+    Sent sent = new Sent(new CompletableFuture<>(), new AtomicLong(), sender);
     handler.handle(
         request, new RequestContext(from, ApiKeys.PRODUCE, (short) 11, 0, "client", false), sent);
     return sent;
@@ -266,7 +301,8 @@ class ProduceSchemasTest {
         ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip());
   }
 
-  private record Sent(CompletableFuture<ProduceResponseData> answer, AtomicLong held)
+  private record Sent(
+      CompletableFuture<ProduceResponseData> answer, AtomicLong held, String account)
       implements Reply {
     @Override
     public void hold(long bytes) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Finds the accounts that keep an event loop from finishing its round of all connections: with many
@@ -35,12 +36,16 @@ public final class LongRounds {
       this.loop = loop;
     }
 
-    /** Does work for the account. Parts of it that are counted by themselves count only once. */
-    void run(String account, Runnable work) {
+    /**
+     * Does work. Parts of it that are counted by themselves count only once.
+     *
+     * @param account for which it was; asked afterwards
+     */
+    void run(Supplier<String> account, Runnable work) {
       long since = clock.nanoTime();
       long countedBefore = totalNanos;
       work.run();
-      worked(account, since + (totalNanos - countedBefore));
+      worked(account.get(), since + (totalNanos - countedBefore));
     }
 
     /** A piece of work for the account has ended. */

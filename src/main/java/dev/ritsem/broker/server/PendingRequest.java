@@ -34,6 +34,7 @@ final class PendingRequest implements Reply, Runnable {
   private final int correlationId;
   private final @Nullable String clientId;
   private final int frameBytes;
+  private final String payer;
   private final boolean isAnsweredAlone;
   private final AtomicBoolean replied = new AtomicBoolean();
 
@@ -67,13 +68,14 @@ final class PendingRequest implements Reply, Runnable {
   /** What the objects of the request and of its handling take. */
   private long objectBytes;
 
-  PendingRequest(SocketConnection connection, RequestFrame request, int frameBytes) {
+  PendingRequest(SocketConnection connection, RequestFrame request, int frameBytes, String payer) {
     this.connection = connection;
     this.api = request.api();
     this.version = request.version();
     this.correlationId = request.correlationId();
     this.clientId = request.clientId();
     this.frameBytes = frameBytes;
+    this.payer = payer;
     this.isAnsweredAlone =
         api == ApiKeys.DESCRIBE_PRODUCERS
             || (request.body() instanceof EnvelopeRequestData call
@@ -289,6 +291,11 @@ final class PendingRequest implements Reply, Runnable {
 
   @Nullable String clientId() {
     return clientId;
+  }
+
+  /** See {@link ConnectionTurns#identify}. */
+  String payer() {
+    return payer;
   }
 
   int frameBytes() {

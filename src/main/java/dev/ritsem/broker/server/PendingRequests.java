@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.ConnectionMemory;
@@ -79,14 +80,22 @@ final class PendingRequests {
 
   /**
    * The connection is closed. Requests that wait in a queue, such as the controller's, still count
-   * against their client, which could otherwise leave any number of them behind.
+   * against their client, which could otherwise leave any number of them behind. If another node
+   * has sent the oldest for a user, all count against that user, also with their frames: these
+   * would stop the connections of all nodes.
    *
    * @param connectionBytes count until the last of them ends, because each keeps the connection
    */
   void outliveConnection(String account, long connectionBytes) {
     if (!oldestFirst.isEmpty()) {
       long objectBytes = oldestFirst.stream().mapToLong(PendingRequest::objectBytes).sum();
-      orphans = budget.pin(account, connectionBytes + objectBytes);
+      String payer = oldestFirst.getFirst().payer();
+      boolean isPassedOn =
+          !payer.isEmpty() && !payer.equals(account) && !payer.equals(MemoryBudget.NODE);
+      orphans = budget.pin(isPassedOn ? payer : account, connectionBytes + objectBytes);
+      if (isPassedOn) {
+        memory.moveRequestsTo(orphans);
+      }
     }
   }
 

@@ -1,8 +1,5 @@
 package dev.ritsem.broker.server;
 
-import dev.ritsem.base.concurrent.Callbacks;
-import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.security.ListenerSecurity;
@@ -33,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,7 +62,8 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private final SocketServerSettings settings;
   private final ServerParts parts;
   private final Evictions.OfLoop evictions;
-  private final LongRounds.Round round;
+  private final ConnectionTurns turns;
+  private final Consumer<PendingRequest> respondInTurn = this::respondInTurn;
   private final RequestDispatcher dispatcher;
   private final Listener listener;
   private final List<ConnectionUpgrade> upgrades;
@@ -106,12 +103,6 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   /** The newest frame, if it waits for its turn to be decoded. */
   private @Nullable ByteBuf undecoded;
 
-  /** The newest place in a queue of slow clients. */
-  private FairExecutor.@Nullable Place turn;
-
-  /** The place in which the oldest response waits to be made; null if it does not. */
-  private FairExecutor.@Nullable Place responseTurn;
-
   /** Whether another protocol has taken the connection over. */
   private boolean upgraded;
 
@@ -144,7 +135,6 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     this.settings = settings;
     this.parts = parts;
     this.evictions = evictions.of(channel.eventLoop());
-    this.round = parts.rounds().of(channel.eventLoop());
     this.dispatcher = dispatcher;
     this.listener = listener;
     this.upgrades = upgrades;
@@ -161,6 +151,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
             memory,
             this,
             this::onFault);
+    this.turns = new ConnectionTurns(parts, channel.eventLoop(), connection::close);
     this.pending = new PendingRequests(parts, memory, channel.eventLoop());
     this.buffers = new RetainedBuffers(memory);
     this.decoder = new RequestDecoder(dispatcher.versions(), parts.clock(), pending::reserve);
@@ -208,12 +199,12 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     connection.resumeReading();
   }
 
-  /** Other nodes never wait once they have changed the protocol. */
+  /** Other nodes never wait once they are recognized. */
   TlsTurns newTlsTurns() {
     return new TlsTurns(
         parts.rounds(),
         () ->
-            upgraded
+            upgraded || turns.isOfNode()
                 ? Optional.empty()
                 : Optional.of(account.isEmpty() ? network.toString() : account));
   }
@@ -441,32 +432,15 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     if (authentication.isPending()) {
       decode(holder, start, length);
-    } else if (parts.rounds().culprits().contain(account)) {
+    } else if (turns.delaysFrameOf(account)) {
       undecoded = holder.retainedSlice(start, length);
       memory.reserve(DirectPool.bytesTaken(length));
-      awaitTurn(parts.rounds().culprits(), this::decodeInTurn);
+      turns.takeFrameInTurn(account, this::decodeInTurn);
+      // Stops reading at once. The end of the stream would discard what has arrived before it.
+      connection.resumeReading();
     } else {
-      round.run(account, () -> decode(holder, start, length));
+      turns.takeFrame(account, () -> decode(holder, start, length));
     }
-  }
-
-  private void awaitTurn(SlowClients among, Runnable work) {
-    turn = runInTurn(among, work);
-    // Stops reading at once. The end of the stream would discard what has arrived before it.
-    connection.resumeReading();
-  }
-
-  private FairExecutor.Place runInTurn(SlowClients among, Runnable work) {
-    FairExecutor.Place place = among.place(eventLoop(), account);
-    Callbacks.onComplete(
-        CompletableFuture.runAsync(work, place),
-        (done, fault) -> {
-          if (fault != null) {
-            HeapExhaustion.report(CompletionCause.of(fault));
-            connection.close("the connection failed: " + CompletionCause.of(fault));
-          }
-        });
-    return place;
   }
 
   private void decodeInTurn() {
@@ -508,7 +482,17 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     lastExchangeNanos = connection.lastReadNanos();
     usage.received(request.clientId(), length);
     runAll(nextRequestListeners);
-    PendingRequest answer = new PendingRequest(this, request, length);
+    RequestContext context =
+        new RequestContext(
+            this,
+            request.api(),
+            request.version(),
+            request.correlationId(),
+            request.clientId(),
+            request.versionUnsupported());
+    boolean serves = phase.get() == SocketServer.Phase.SERVING;
+    String payer = turns.identify(context, request.body(), serves && !authentication.isPending());
+    PendingRequest answer = new PendingRequest(this, request, length, payer);
     if (request.api().requiresDelayedAllocation) {
       answer.keepFrameUntilReply(buffers.retain(holder, length));
     }
@@ -519,24 +503,15 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       answer.sendNothing();
       return;
     }
-    RequestContext context =
-        new RequestContext(
-            this,
-            request.api(),
-            request.version(),
-            request.correlationId(),
-            request.clientId(),
-            request.versionUnsupported());
     // A client that got the ApiVersions response would also use this connection for metadata.
-    // Records take turns in their handler, where they outlive the connection, as acks=0 needs.
-    boolean isSlow = request.api() != ApiKeys.PRODUCE && parts.slow().contain(account);
-    if ((phase.get() == SocketServer.Phase.SERVING && !isSlow) || authentication.isPending()) {
+    boolean isSlow = !authentication.isPending() && turns.delay(answer, this::onPhase);
+    if ((serves && !isSlow) || authentication.isPending()) {
       dispatch(context, request.body(), answer);
       return;
     }
     waiting = () -> dispatch(context, request.body(), answer);
     if (isSlow) {
-      awaitTurn(parts.slow(), this::onPhase);
+      connection.resumeReading();
     } else {
       onPhase();
     }
@@ -547,7 +522,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     boolean measured = quota != null && quota.beginWork();
     long start = parts.clock().nanoTime();
     dispatcher.dispatch(context, request, reply);
-    parts.slow().worked(account, start);
+    turns.handled(reply, start);
     pending.handled(reply);
     if (quota != null && measured) {
       quota.endWork(context.clientId());
@@ -614,17 +589,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
   }
 
-  /** One reply can release a hundred responses that are slow to make, on each connection. */
   private boolean mayLeave(PendingRequest oldest) {
-    SlowClients culprits = parts.rounds().culprits();
-    if (responseTurn == null && oldest.isMadeLate() && culprits.contain(account)) {
-      responseTurn = runInTurn(culprits, () -> respondInTurn(oldest));
-    }
-    return responseTurn == null;
+    return turns.mayLeave(oldest, respondInTurn);
   }
 
   private void respondInTurn(PendingRequest oldest) {
-    responseTurn = null;
     if (!closed) {
       sendReady(next -> next.equals(oldest) || mayLeave(next));
     }
@@ -644,7 +613,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   private void sendTimed(PendingRequest answered) {
     if (answered.isMadeLate()) {
-      round.run(account, () -> send(answered));
+      turns.respond(answered, () -> send(answered));
     } else {
       send(answered);
     }
@@ -695,12 +664,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     closed = true;
     closing = true;
-    if (turn != null) {
-      boolean unused = turn.leave();
-    }
-    if (responseTurn != null) {
-      boolean unused = responseTurn.leave();
-    }
+    turns.leave();
     takeUndecoded(frame -> {});
     if (waiting != null) {
       waiting = null;

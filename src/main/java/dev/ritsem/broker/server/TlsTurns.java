@@ -85,7 +85,9 @@ public final class TlsTurns extends ChannelDuplexHandler {
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
     Runnable read = () -> context.fireChannelRead(bytes);
-    account.get().ifPresentOrElse(owner -> rounds.of(context.executor()).run(owner, read), read);
+    account
+        .get()
+        .ifPresentOrElse(owner -> rounds.of(context.executor()).run(() -> owner, read), read);
   }
 
   @Override

@@ -36,6 +36,9 @@ public final class ConnectionMemory {
   /** Null unless the connection is that of a known client. */
   private HeldFiles.@Nullable Holder files;
 
+  /** Holds the complete requests instead of the share; null as long as they are in that. */
+  private SharedBudget<String>.@Nullable Claim moved;
+
   private final RequestMemory requests;
   private Share share;
 
@@ -152,7 +155,31 @@ public final class ConnectionMemory {
     releaseFiles();
   }
 
+  /** The connection is closed, and its complete requests leave the owner's share for a claim. */
+  public void moveRequestsTo(SharedBudget<String>.Claim other) {
+    long complete = requestBytes - incompleteBytes;
+    other.add(complete);
+    releaseInShare(complete);
+    moved = other;
+  }
+
   public void reserve(long more) {
+    if (moved == null) {
+      reserveInShare(more);
+    } else {
+      moved.add(more);
+    }
+  }
+
+  public void release(long less) {
+    if (moved == null) {
+      releaseInShare(less);
+    } else {
+      moved.add(-less);
+    }
+  }
+
+  private void reserveInShare(long more) {
     changeRequests(more);
     share.reserve(more);
     if (more > FREE_EXCESS_BYTES && isShort()) {
@@ -160,7 +187,7 @@ public final class ConnectionMemory {
     }
   }
 
-  public void release(long less) {
+  private void releaseInShare(long less) {
     changeRequests(-less);
     share.release(less);
     changeExcess(-Math.min(less, excessBytes));
@@ -176,7 +203,7 @@ public final class ConnectionMemory {
   void reserveIncomplete(long more) {
     incompleteBytes += more;
     share.countIncomplete(more);
-    reserve(more);
+    reserveInShare(more);
   }
 
   /** The frame is complete, or given up. */
@@ -184,7 +211,7 @@ public final class ConnectionMemory {
     long less = incompleteBytes;
     incompleteBytes = 0;
     share.countIncomplete(-less);
-    release(less);
+    releaseInShare(less);
   }
 
   private void changeRequests(long more) {

@@ -27,11 +27,20 @@ public final class ServerFixture implements AutoCloseable {
 
   public ServerFixture(Clock clock, Map<String, String> settings, HeldHandler<?>... handlers)
       throws IOException {
+    this(clock, settings, RequestServices.NONE, handlers);
+  }
+
+  ServerFixture(
+      Clock clock,
+      Map<String, String> settings,
+      RequestServices services,
+      HeldHandler<?>... handlers)
+      throws IOException {
     this(clock, settings);
     server.serve(
         new RequestDispatcher(
             Stream.of(handlers).collect(Collectors.toMap(HeldHandler::api, handler -> handler)),
-            RequestServices.NONE));
+            services));
   }
 
   private ServerFixture(Clock clock, Map<String, String> settings) throws IOException {

@@ -95,7 +95,9 @@ class TlsTurnsTest {
   void aRequestWithinAReadCountsOnce() throws Exception {
     LongRounds.Round round = rounds.of(loop);
 
-    loop.submit(() -> round.run(USER, () -> round.run(USER, () -> clock.advanceMs(400)))).get();
+    loop.submit(
+            () -> round.run(() -> USER, () -> round.run(() -> USER, () -> clock.advanceMs(400))))
+        .get();
 
     assertThat(rounds.culprits().contain(USER)).isFalse();
   }

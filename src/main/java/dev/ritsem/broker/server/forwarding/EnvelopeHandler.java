@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.Reply;

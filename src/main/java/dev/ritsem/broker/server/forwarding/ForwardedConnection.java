@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.forwarding;
 
+import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.RequestServices;
 import java.net.InetAddress;

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.forwarding;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.protocol.RequestEncoder;
 import dev.ritsem.wire.protocol.ResponseDecoder;

@@ -6,7 +6,7 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.fetch.PeerAddresses;
-import dev.ritsem.broker.server.forwarding.EnvelopeUser;
+import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.transport.BrokerAddress;

@@ -2,11 +2,11 @@ package dev.ritsem.broker.server.handler.cluster;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
-import dev.ritsem.broker.server.forwarding.EnvelopeUser;
 import dev.ritsem.broker.server.handler.ResponseSender;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.quota.ConnectionQuota;

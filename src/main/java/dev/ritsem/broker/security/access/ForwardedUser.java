@@ -1,4 +1,4 @@
-package dev.ritsem.broker.server.forwarding;
+package dev.ritsem.broker.security.access;
 
 import java.net.InetAddress;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;

@@ -1,8 +1,7 @@
-package dev.ritsem.broker.server.forwarding;
+package dev.ritsem.broker.security.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.transport.ClientNetwork;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

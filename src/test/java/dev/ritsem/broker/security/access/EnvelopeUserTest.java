@@ -1,12 +1,10 @@
-package dev.ritsem.broker.server.forwarding;
+package dev.ritsem.broker.security.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.broker.security.access.RequestAccess;
-import dev.ritsem.broker.security.access.SomeRequest;
 import java.util.HexFormat;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.junit.jupiter.params.ParameterizedTest;

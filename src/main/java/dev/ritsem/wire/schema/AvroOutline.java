@@ -32,6 +32,9 @@ final class AvroOutline {
 
   private static final long COPIES_WHILE_WRITTEN = 4;
 
+  /** Stands for a record inside itself, with a copy of its name. As large as so many characters. */
+  private static final long CHARACTERS_PER_PLACEHOLDER = 300;
+
   /** The levels of each named type; 0 for those that are being read. */
   private final Map<String, Integer> heights = new HashMap<>();
 
@@ -156,6 +159,9 @@ final class AvroOutline {
     if (height == null) {
       throw new InvalidSchemaException(
           "type " + name + " is undefined, or is used before its definition");
+    }
+    if (height == 0) {
+      names.count(CHARACTERS_PER_PLACEHOLDER + fullName(name, namespace).length());
     }
     return height;
   }

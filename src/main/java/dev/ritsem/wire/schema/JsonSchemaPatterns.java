@@ -20,6 +20,9 @@ final class JsonSchemaPatterns {
   /** Of all compiled patterns together: some 10 MB at most. */
   private static final long TOTAL_SIZE_MAX = 100_000;
 
+  /** A pattern keeps the states of its matches, each with a slot for each group. */
+  private static final long SLOTS_PER_SIZE = 12;
+
   private final Map<String, Compiled> patterns = new HashMap<>();
   private long totalSize;
   private long work;
@@ -54,10 +57,12 @@ final class JsonSchemaPatterns {
     Compiled known = patterns.get(regex);
     if (known == null) {
       known = compile(regex);
-      totalSize += known.size();
+      long groups = regex.chars().filter(c -> c == '(').count();
+      long keptSize = known.size() + groups * known.size() / SLOTS_PER_SIZE;
+      totalSize += keptSize;
       if (totalSize > TOTAL_SIZE_MAX) {
         patterns.clear();
-        totalSize = known.size();
+        totalSize = keptSize;
       }
       patterns.put(regex, known);
       count(COMPILING_WORK * (known.size() + regex.length()));

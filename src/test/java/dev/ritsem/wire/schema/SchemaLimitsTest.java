@@ -63,6 +63,11 @@ class SchemaLimitsTest {
                     "n".repeat(900),
                     each(9_000, i -> "{\"name\":\"f" + i + "\",\"type\":\"map\"}")),
             "fully qualified names"),
+        avro("a record that uses itself often", usingItself("n", 40_000), "fully qualified names"),
+        avro(
+            "the same with a long name",
+            usingItself("n".repeat(990), 9_000),
+            "fully qualified names"),
         avro("many records", "[" + each(9_000, i -> record(i, "\"int\"")) + "]", "too many types"),
         avro(
             "a long namespace",
@@ -94,6 +99,12 @@ class SchemaLimitsTest {
             "{\"type\":\"enum\",\"name\":\"E\",\"symbols\":[%s]}"
                 .formatted(each(90_000, i -> "\"a" + i + '"')),
             ""));
+  }
+
+  private static String usingItself(String namespace, int times) {
+    return "{'type':'record','name':'%s.R','fields':[{'name':'f','type':[%s]}]}"
+        .replace('\'', '"')
+        .formatted(namespace, each(times, i -> "\"R\""));
   }
 
   private static Stream<Arguments> protobuf() {

@@ -89,7 +89,7 @@ final class JsonSchema implements ParsedSchema {
 
   @Override
   public String normalizedText() {
-    return JsonText.write(JsonText.sorted(written()));
+    return JsonText.writeSorted(written());
   }
 
   @Override

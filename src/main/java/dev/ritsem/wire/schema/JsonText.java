@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -92,11 +93,20 @@ final class JsonText {
 
   /** The text without spaces. */
   static String write(JsonNode value) {
+    return write(value, JSON.writer());
+  }
+
+  private static String write(JsonNode value, ObjectWriter writer) {
     try {
-      return JSON.writeValueAsString(value);
+      return writer.writeValueAsString(value);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException("cannot serialize a JSON tree", e);
     }
+  }
+
+  /** The text of {@link #sorted(JsonNode)}, without a second tree. */
+  static String writeSorted(JsonNode value) {
+    return write(value, JSON.writer().with(JsonNodeFeature.WRITE_PROPERTIES_SORTED));
   }
 
   /** The same value with the keys of all objects in order. */

@@ -81,6 +81,7 @@ final class NormalizedAvro {
                 sorted.put(attribute.getKey(), attribute.getValue());
               } else {
                 sorted.putAll(others);
+                others.clear();
               }
             });
     sorted.computeIfPresent("default", (name, value) -> JsonText.sorted(value));

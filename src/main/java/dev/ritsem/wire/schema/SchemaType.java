@@ -52,7 +52,10 @@ public enum SchemaType {
         + references.stream().mapToLong(one -> weight(one.text())).sum();
   }
 
-  /** Brackets create containers. In Protobuf, blocks and maps create types, and = a field. */
+  /**
+   * Brackets create containers, and commas their members. In Protobuf, blocks and maps create
+   * types, and = a field.
+   */
   private long weight(String text) {
     return text.chars()
         .mapToLong(
@@ -60,6 +63,7 @@ public enum SchemaType {
                 switch (c) {
                   case '[' -> 8;
                   case '{' -> this == PROTOBUF ? 45 : 8;
+                  case ',' -> this == PROTOBUF ? 1 : 5;
                   case '<' -> this == PROTOBUF ? 60 : 1;
                   case '=' -> this == PROTOBUF ? 22 : 1;
                   default -> 1;

@@ -22,12 +22,14 @@ import java.util.function.Function;
  * heaviest address loses its oldest connections. They never close a connection of a user.
  *
  * <p>Links of other nodes count, but belong to no user: they take a connection of the heaviest one,
- * and never lose theirs.
+ * and never lose theirs. Without an authorizer any client can pose as a node, so links beyond a
+ * quarter of the limit count for their user.
  *
  * <p>Thread-safe.
  */
 final class ConnectionSlots {
   private static final int RESERVE_PART = 16;
+  private static final int LINKS_PART = 4;
   private static final String ADDRESS_HAS_MOST =
       "there are too many connections, and this client has the most without a login";
   private static final String USER_HAS_MOST =
@@ -44,6 +46,9 @@ final class ConnectionSlots {
   /** By users and by links of other nodes. */
   private int taken;
 
+  /** Those of them that belong to no user. */
+  private int links;
+
   private long logins;
   private long limit;
 
@@ -56,6 +61,7 @@ final class ConnectionSlots {
 
     private long number;
     private boolean isTaken;
+    private boolean isLink;
 
     private Slot(SharedBudget<ClientNetwork>.Claim beforeLogin, Consumer<String> evict) {
       this.beforeLogin = beforeLogin;
@@ -113,8 +119,8 @@ final class ConnectionSlots {
   }
 
   /** The same for the link of another node, with or without an earlier {@link #loggedIn}. */
-  void linked(Channel channel) {
-    settle(channel, this::takeForNode);
+  void linked(Channel channel, String user) {
+    settle(channel, slot -> takeForNode(slot, user));
   }
 
   /**
@@ -141,7 +147,12 @@ final class ConnectionSlots {
     return count(slot, own.size());
   }
 
-  private synchronized Optional<Slot> takeForNode(Slot slot) {
+  private synchronized Optional<Slot> takeForNode(Slot slot, String user) {
+    if (links >= Math.max(1, limit / LINKS_PART)) {
+      return slot.user.isEmpty() ? take(slot, user) : Optional.empty();
+    }
+    slot.isLink = true;
+    links++;
     if (slot.user.isEmpty()) {
       return count(slot, 0);
     }
@@ -170,6 +181,10 @@ final class ConnectionSlots {
     if (slot.isTaken) {
       slot.isTaken = false;
       taken--;
+    }
+    if (slot.isLink) {
+      slot.isLink = false;
+      links--;
     }
   }
 

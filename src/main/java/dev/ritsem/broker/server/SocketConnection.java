@@ -563,7 +563,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     if (next != null) {
       upgraded = true;
       connection.handTo(next, to.frameBytesMax());
-      parts.slots().linked(channel);
+      parts.slots().linked(channel, account);
     }
   }
 

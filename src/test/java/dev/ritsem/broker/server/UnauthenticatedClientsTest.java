@@ -186,15 +186,19 @@ class UnauthenticatedClientsTest {
   /** Connections of one user that take all slots of a node with few file descriptors. */
   private List<RawClient> takeAllSlots(String user, int slots) throws IOException {
     start(SystemClock.INSTANCE);
-    server()
-        .limit(
-            new ConnectionLimits(
-                slots, true, Integer.MAX_VALUE, Integer.MAX_VALUE, Map.of(), Map.of()));
+    limitToSlots(slots);
     List<RawClient> all = new ArrayList<>();
     for (int i = 0; i < slots; i++) {
       all.add(login(user));
     }
     return all;
+  }
+
+  private void limitToSlots(int slots) {
+    server()
+        .limit(
+            new ConnectionLimits(
+                slots, true, Integer.MAX_VALUE, Integer.MAX_VALUE, Map.of(), Map.of()));
   }
 
   private void assertRejected(String user) throws IOException {
@@ -248,14 +252,17 @@ class UnauthenticatedClientsTest {
 
   @Test
   void linksOfNodesCountButAreNotClosedForUsers() throws IOException {
-    RawClient ofAlice = takeAllSlots("alice", 3).get(0);
+    List<RawClient> ofAlice = takeAllSlots("alice", 3);
     server().offer("SASL_PLAINTEXT", new OtherProtocol());
-    ofAlice.close();
-    await("it is closed", () -> server().clients().size() == 2);
+    limitToSlots(12);
     for (int i = 0; i < 3; i++) {
       linkOfNode("alice");
     }
+    for (RawClient client : ofAlice) {
+      client.close();
+    }
     await("only links are left", () -> server().clients().size() == 3);
+    limitToSlots(3);
 
     assertRejected("bob");
     await("the links are left", () -> server().clients().size() == 3);
@@ -263,6 +270,20 @@ class UnauthenticatedClientsTest {
     clients.get(3).close();
     await("a link is closed", () -> server().clients().size() == 2);
     assertServed(login("bob"));
+  }
+
+  @Test
+  void linksBeyondAQuarterOfTheSlotsCountForTheirUser() throws IOException {
+    List<RawClient> ofBob = takeAllSlots("bob", 8);
+    server().offer("SASL_PLAINTEXT", new OtherProtocol());
+    for (int i = 0; i < 2 + 3; i++) {
+      linkOfNode("alice");
+    }
+
+    assertRejected("alice");
+    for (RawClient kept : ofBob.subList(0, 3)) {
+      assertServed(kept);
+    }
   }
 
   @Test

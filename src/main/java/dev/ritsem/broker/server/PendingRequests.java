@@ -7,7 +7,10 @@ import dev.ritsem.wire.transport.ConnectionMemory;
 import dev.ritsem.wire.transport.FrameSender;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -81,15 +84,15 @@ final class PendingRequests {
   /**
    * The connection is closed. Requests that wait in a queue, such as the controller's, still count
    * against their client, which could otherwise leave any number of them behind. If another node
-   * has sent the oldest for a user, all count against that user, also with their frames: these
-   * would stop the connections of all nodes.
+   * has sent more bytes for one user than for anyone else, all count against that user, also with
+   * their frames: these would stop the connections of all nodes.
    *
    * @param connectionBytes count until the last of them ends, because each keeps the connection
    */
   void outliveConnection(String account, long connectionBytes) {
     if (!oldestFirst.isEmpty()) {
       long objectBytes = oldestFirst.stream().mapToLong(PendingRequest::objectBytes).sum();
-      String payer = oldestFirst.getFirst().payer();
+      String payer = heaviestPayer();
       boolean isPassedOn =
           !payer.isEmpty() && !payer.equals(account) && !payer.equals(MemoryBudget.NODE);
       orphans = budget.pin(isPassedOn ? payer : account, connectionBytes + objectBytes);
@@ -97,6 +100,14 @@ final class PendingRequests {
         memory.moveRequestsTo(orphans);
       }
     }
+  }
+
+  private String heaviestPayer() {
+    Map<String, Long> bytes = new LinkedHashMap<>();
+    for (PendingRequest request : oldestFirst) {
+      bytes.merge(request.payer(), request.frameBytes() + request.objectBytes(), Long::sum);
+    }
+    return Collections.max(bytes.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
   /**

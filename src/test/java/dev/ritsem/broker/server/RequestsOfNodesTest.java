@@ -104,6 +104,32 @@ class RequestsOfNodesTest {
     }
   }
 
+  @Test
+  void whatSeveralUsersLeaveBehindIsChargedToTheHeaviest()
+      throws IOException, InterruptedException {
+    HeldHandler<ProduceRequestData> handler = new HeldHandler<>(ApiKeys.PRODUCE);
+    try (ServerFixture server =
+        new ServerFixture(clock, Map.of(), deciding(AuthorizationResult.ALLOWED), handler)) {
+      List<Held<ProduceRequestData>> held = new ArrayList<>();
+      CompletableFuture<Void> closed = new CompletableFuture<>();
+      try (RawClient node = server.connect()) {
+        for (String payer : List.of("User:bob", ADA, ADA, "User:eve")) {
+          node.sendBytes(frame(paidBy(payer, new ProduceRequestData())));
+          held.add(handler.next());
+        }
+        Connection connection = held.get(0).context().connection();
+        onLoop(held.get(0), () -> connection.onClose(() -> closed.complete(null)));
+      }
+      closed.join();
+      onLoop(held.get(0), () -> {});
+      Map<String, Long> charged = server.memory.transients().byOwner();
+      held.forEach(one -> onLoop(one, one.reply()::sendNothing));
+
+      assertThat(charged).containsOnlyKeys(ADA);
+      assertThat(server.memory.transients().used()).isZero();
+    }
+  }
+
   private static void onLoop(Held<?> held, Runnable task) {
     CompletableFuture.runAsync(task, held.context().connection().eventLoop()).join();
   }

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.forwarding;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.wire.protocol.EncodedResponse;
@@ -33,7 +34,8 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
         () -> {
           try {
             return wrap(response.get());
-          } catch (RuntimeException e) {
+          } catch (RuntimeException | Error e) {
+            HeapExhaustion.report(e);
             return cannotBeWritten(e);
           }
         });
@@ -51,7 +53,8 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
                 .formatted(account, BYTES_MAX));
       }
       encoded = ResponseEncoder.encode(api, version, 0, response);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
+      HeapExhaustion.report(e);
       WireRecords.releaseAll(response);
       return cannotBeWritten(e);
     }
@@ -65,7 +68,7 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
     }
   }
 
-  private EnvelopeResponseData cannotBeWritten(RuntimeException fault) {
+  private EnvelopeResponseData cannotBeWritten(Throwable fault) {
     return failure("the response for %s cannot be written: %s".formatted(account, fault));
   }
 

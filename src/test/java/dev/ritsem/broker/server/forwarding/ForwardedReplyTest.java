@@ -41,6 +41,26 @@ class ForwardedReplyTest {
   }
 
   @Test
+  void anErrorInALazyResponseFailsOnlyItsRequest() throws IOException, InterruptedException {
+    HeldHandler<EnvelopeRequestData> handler = new HeldHandler<>(ApiKeys.ENVELOPE);
+    try (ServerFixture server = ServerFixture.serving(Map.of(), handler);
+        RawClient broker = server.connect()) {
+      broker.send(
+          ApiKeys.ENVELOPE, 0, new EnvelopeRequestData().setRequestData(ByteBuffer.allocate(0)));
+
+      new ForwardedReply(ApiKeys.DELETE_TOPICS, (short) 5, "User:a", handler.next().reply())
+          .sendLazily(
+              () -> {
+                throw new StackOverflowError();
+              });
+
+      EnvelopeResponseData response =
+          (EnvelopeResponseData) broker.receive(ApiKeys.ENVELOPE, 0).body();
+      assertThat(response.errorCode()).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR.code());
+    }
+  }
+
+  @Test
   void aLazyResponseIsMadeOnTheEventLoopAndFailsOnlyItsRequest()
       throws IOException, InterruptedException {
     HeldHandler<EnvelopeRequestData> handler = new HeldHandler<>(ApiKeys.ENVELOPE);

@@ -11,7 +11,6 @@ import dev.ritsem.wire.routing.PayerTag;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -40,8 +39,6 @@ final class ConnectionTurns {
 
   /** Of the newest request. */
   private String payer = "";
-
-  private final Supplier<String> newestPayer = () -> payer;
 
   /** The newest place in which a request waits. */
   private FairExecutor.@Nullable Place requestTurn;
@@ -72,7 +69,7 @@ final class ConnectionTurns {
   /** Decodes and handles a frame now. */
   void takeFrame(String account, Runnable work) {
     payer = account;
-    round.run(newestPayer, work);
+    round.run(() -> payer, work);
   }
 
   void takeFrameInTurn(String account, Runnable work) {

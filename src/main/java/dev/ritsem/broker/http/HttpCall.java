@@ -74,7 +74,7 @@ public final class HttpCall {
     return new HttpCall(values, parameters, headers, access, session, body, isConnected, limit);
   }
 
-  /** Does work for a stream of events, which counts as a pending request until it ends. */
+  /** Does work for a stream, which counts as a pending request until it ends. */
   public <T> CompletionStage<T> whilePending(Supplier<CompletionStage<T>> work) {
     return pending == null ? work.get() : pending.during(owner(), work);
   }

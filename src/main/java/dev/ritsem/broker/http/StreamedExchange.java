@@ -52,15 +52,13 @@ final class StreamedExchange {
   /** Takes the next part; no other one comes until it is answered. */
   void receive(HttpContent content) {
     context.channel().config().setAutoRead(false);
-    BodyPart part =
-        new BodyPart(
-            ByteBuffer.wrap(ByteBufUtil.getBytes(content.content())),
-            content instanceof LastHttpContent);
+    boolean isLast = content instanceof LastHttpContent;
+    BodyPart part = new BodyPart(ByteBuffer.wrap(ByteBufUtil.getBytes(content.content())), isLast);
     int bytes = part.bytes().remaining();
     memory.add(bytes);
     Callbacks.onComplete(
         CompletableFuture.completedFuture(part).thenComposeAsync(dialogue.answer(), workers),
-        (reply, failure) -> send(part.isLast(), bytes, reply),
+        (reply, failure) -> send(isLast, bytes, reply),
         context.executor());
   }
 

@@ -66,17 +66,21 @@ record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
     byte[] arrived = new byte[part.bytes().remaining()];
     part.bytes().duplicate().get(arrived);
     byte[] whole = objects.add(arrived);
-    if (part.isLast() && objects.isInside()) {
+    boolean isLast = part.isLast();
+    if (isLast && objects.isInside()) {
       throw HttpException.badRequest("the last record is incomplete");
     }
     if (whole.length == 0) {
       return CompletableFuture.completedFuture(
-          new PartReply(ByteBuffer.allocate(0), objects.heldBytes(), part.isLast()));
+          new PartReply(ByteBuffer.allocate(0), objects.heldBytes(), isLast));
     }
-    return produce
-        .encode(call, TypedBody.parse(whole), whole.length)
-        .thenCompose(records -> write(call, records, whole.length))
-        .thenApply(results -> new PartReply(results, objects.heldBytes(), part.isLast()));
+    // The work goes on if the client leaves, so the limit of connections does not bound it.
+    return call.whilePending(
+            () ->
+                produce
+                    .encode(call, TypedBody.parse(whole), whole.length)
+                    .thenCompose(records -> write(call, records, whole.length)))
+        .thenApply(results -> new PartReply(results, objects.heldBytes(), isLast));
   }
 
   /** Writes the records without a fault. Each record gets a line with a status of its own. */

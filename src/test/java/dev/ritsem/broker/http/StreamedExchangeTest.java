@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.broker.http.HttpReply.BodyPart;
 import dev.ritsem.broker.http.HttpReply.PartReply;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -12,10 +13,13 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class StreamedExchangeTest {
@@ -35,17 +39,7 @@ class StreamedExchangeTest {
     SharedBudget<String> budget = new SharedBudget<>(1_000_000);
     PartReply reply = new PartReply(ByteBuffer.allocate(5_000), 0, true);
     StreamedExchange exchange =
-        new StreamedExchange(
-            context,
-            new HttpResponder(
-                context,
-                new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/"),
-                Runnable::run,
-                reusable -> {}),
-            new HttpReply.Dialogue(
-                HttpReply.JSON, part -> CompletableFuture.completedFuture(reply)),
-            Runnable::run,
-            budget.claim("ada", 0, () -> {}));
+        exchange(context, budget, part -> CompletableFuture.completedFuture(reply));
 
     exchange.receive(LastHttpContent.EMPTY_LAST_CONTENT);
     channel.runPendingTasks();
@@ -53,5 +47,44 @@ class StreamedExchangeTest {
 
     var unused = unsent.get(0).setSuccess();
     assertThat(budget.used()).isZero();
+  }
+
+  /** It is no longer charged once the client has left. */
+  @Test
+  void aPartIsNotKeptUntilItIsAnswered() {
+    ChannelHandlerContext context =
+        new EmbeddedChannel(new ChannelOutboundHandlerAdapter()).pipeline().lastContext();
+    CompletableFuture<PartReply> reply = new CompletableFuture<>();
+    List<WeakReference<ByteBuffer>> parts = new ArrayList<>();
+    StreamedExchange exchange =
+        exchange(
+            context,
+            new SharedBudget<>(1_000_000),
+            part -> {
+              parts.add(new WeakReference<>(part.bytes()));
+              return reply;
+            });
+
+    exchange.receive(LastHttpContent.EMPTY_LAST_CONTENT);
+    System.gc();
+
+    assertThat(parts.get(0).get()).isNull();
+    assertThat(reply).isNotDone();
+  }
+
+  private static StreamedExchange exchange(
+      ChannelHandlerContext context,
+      SharedBudget<String> budget,
+      Function<BodyPart, CompletionStage<PartReply>> answer) {
+    return new StreamedExchange(
+        context,
+        new HttpResponder(
+            context,
+            new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/"),
+            Runnable::run,
+            reusable -> {}),
+        new HttpReply.Dialogue(HttpReply.JSON, answer),
+        Runnable::run,
+        budget.claim("ada", 0, () -> {}));
   }
 }

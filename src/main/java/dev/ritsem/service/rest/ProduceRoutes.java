@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
@@ -163,8 +164,19 @@ record ProduceRoutes(
             topic ->
                 waiting.during(
                     call.owner(),
-                    sentBytes + objectBytes(records.stream().map(TypedRecord::record)),
+                    sentBytes
+                        + objectBytes(records.stream().map(TypedRecord::record))
+                        + choiceBytes(records),
                     () -> encoder.encode(call.access(), call.owner(), topic.name(), records)));
+  }
+
+  /** Subjects and texts of schemas are copies, up to twice as large as they are in the body. */
+  private static long choiceBytes(List<TypedRecord> records) {
+    return HeapSize.of(
+        records.stream()
+            .flatMap(record -> Stream.of(record.key().schema(), record.value().schema()))
+            .filter(Objects::nonNull)
+            .toList());
   }
 
   private static Optional<List<RecordToWrite>> events(HttpCall call, @Nullable Integer partition) {

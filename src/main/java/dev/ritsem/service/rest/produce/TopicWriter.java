@@ -62,6 +62,9 @@ public final class TopicWriter {
         byPartition.computeIfAbsent(partitions[i], first -> new ArrayList<>()).add(i);
       }
     }
+    if (byPartition.isEmpty()) {
+      return CompletableFuture.completedFuture(Arrays.asList(results));
+    }
     return producers
         .lend(
             user,

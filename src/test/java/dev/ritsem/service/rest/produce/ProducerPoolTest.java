@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.SendProducer;
 import dev.ritsem.client.internal.transport.NodeConnector;
+import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.routing.TopicLeaders;
 import java.nio.ByteBuffer;
@@ -126,6 +128,21 @@ class ProducerPoolTest {
     borrow("ada", 1_000, all).complete(true);
 
     assertThat(memory.used()).isEqualTo(once).isGreaterThan(300_000);
+  }
+
+  /** It would remember the name of the topic, without a queue for which it is charged. */
+  @Test
+  void noProducerIsLentForRecordsWithoutAPartition() {
+    TopicLeaders topic = new TopicLeaders("narrow", Uuid.ONE_UUID, 1, partition -> null);
+    RecordToWrite record = new RecordToWrite(999, null, null, List.of(), null);
+
+    List<WrittenRecord> results =
+        new TopicWriter(pool).write("ada", topic, List.of(record)).toCompletableFuture().join();
+
+    assertThat(results)
+        .extracting(WrittenRecord::error)
+        .containsExactly(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    assertThat(memory.used()).isZero();
   }
 
   @Test

@@ -50,6 +50,8 @@ public enum OperationLimit {
   HTTP_RESPONSE(16),
   /** The names in a listing, which encoding and forwarding copy. */
   LISTED_NAMES(32),
+  /** The finished parts of a response that wait for the others. They are charged meanwhile. */
+  WAITING_PARTS(16),
   /** The requests that wait for the controller. */
   CONTROLLER_REQUESTS(32),
   /** The topics that patterns have matched again, until their groups have received them. */

@@ -7,6 +7,7 @@ import java.util.function.LongPredicate;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /**
@@ -110,6 +111,21 @@ public final class ResponseEncoder {
             ? objectBytesOf(fetch)
             : OBJECT_BYTES_PER_BYTE * (size.totalSize() - inRecords.get());
     return (long) size.totalSize() - inFiles.get() + objectBytes;
+  }
+
+  /**
+   * What the objects of a part of a response take, roughly. The part must not have records.
+   *
+   * @param bytesMax measuring, which copies strings, stops soon after it; the result is then larger
+   */
+  public static long objectBytesOfPart(Message part, short version, long bytesMax) {
+    ResponseSize size = new ResponseSize(bytes -> OBJECT_BYTES_PER_BYTE * bytes <= bytesMax);
+    try {
+      part.addSize(size, new ObjectSerializationCache(), version);
+      return OBJECT_BYTES_PER_BYTE * size.totalSize();
+    } catch (ResponseSize.NoRoomException e) {
+      return bytesMax + 1;
+    }
   }
 
   private static long objectBytesOf(FetchResponseData fetch) {

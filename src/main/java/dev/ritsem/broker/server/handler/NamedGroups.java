@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,21 @@ public final class NamedGroups {
       Function<List<T>, ? extends ApiMessage> response,
       BiFunction<String, Refusal, T> refused,
       Consumer<Part<T>> ask) {
-    complete(ResponseParts.of(ids.size(), response, reply), refused, ask);
+    complete(ResponseParts.of(ids.size(), response, reply), refused, (id, part) -> part, ask);
+  }
+
+  /**
+   * The same for parts that show the state of their groups, which are charged and limited by {@link
+   * WaitingParts}.
+   */
+  public <T extends Message> void describe(
+      Reply reply,
+      short version,
+      Function<List<T>, ? extends ApiMessage> response,
+      BiFunction<String, Refusal, T> refused,
+      Consumer<Part<T>> ask) {
+    WaitingParts<T> waiting = new WaitingParts<>(ids.size(), reply, version, refused);
+    complete(ResponseParts.of(ids.size(), response, reply), waiting::refuse, waiting::keep, ask);
   }
 
   /** The same for a response of small parts that can be slow to make. */
@@ -80,13 +95,20 @@ public final class NamedGroups {
       Function<List<T>, ? extends ApiMessage> response,
       BiFunction<String, Refusal, T> refused,
       Consumer<Part<T>> ask) {
-    complete(ResponseParts.of(ids.size(), response, reply, /* isLazy= */ true), refused, ask);
+    complete(
+        ResponseParts.of(ids.size(), response, reply, /* isLazy= */ true),
+        refused,
+        (id, part) -> part,
+        ask);
   }
 
   private <T> void complete(
-      ResponseParts<T> parts, BiFunction<String, Refusal, T> refused, Consumer<Part<T>> ask) {
+      ResponseParts<T> parts,
+      BiFunction<String, Refusal, T> refused,
+      BiFunction<String, T, T> kept,
+      Consumer<Part<T>> ask) {
     for (int place = 0; place < ids.size(); place++) {
-      Part<T> part = new Part<>(ids.get(place), place, parts, refused);
+      Part<T> part = new Part<>(ids.get(place), place, parts, refused, kept);
       Refusal refusal = refusals.get(place);
       if (refusal == null) {
         ask.accept(part);
@@ -101,20 +123,28 @@ public final class NamedGroups {
    *
    * @param id of the group
    * @param place of the group in the request
+   * @param kept what the response keeps of an answer
    */
   public record Part<T>(
-      String id, int place, ResponseParts<T> parts, BiFunction<String, Refusal, T> refused) {
+      String id,
+      int place,
+      ResponseParts<T> parts,
+      BiFunction<String, Refusal, T> refused,
+      BiFunction<String, T, T> kept) {
     /** Completes the part with the coordinator's response. */
     public <R> CoordinatorReply<R, T> with(Function<? super R, ? extends T> answer) {
-      return parts.at(place, answer, refusal -> refused.apply(id, refusal.brief()));
+      return parts.at(
+          place,
+          result -> kept.apply(id, answer.apply(result)),
+          refusal -> refused.apply(id, refusal.brief()));
     }
 
     public void put(T answer) {
-      parts.put(place, answer);
+      parts.put(place, kept.apply(id, answer));
     }
 
     public void refuse(Refusal refusal) {
-      put(refused.apply(id, refusal));
+      parts.put(place, refused.apply(id, refusal));
     }
   }
 }

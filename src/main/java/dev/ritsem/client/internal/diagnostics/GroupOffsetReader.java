@@ -119,12 +119,22 @@ final class GroupOffsetReader {
             ? readShared(coordinator, groups)
             : readCommitted(coordinator, groups))
         .exceptionally(failure -> unknown(groups, coordinator, failure))
-        .thenApply(
+        .thenCompose(
             some -> {
               some.forEach(found::add);
-              return some.values().stream().allMatch(GroupOffsets::isUnreachable)
-                  ? some.values().stream().findFirst()
-                  : Optional.empty();
+              if (some.values().stream().allMatch(GroupOffsets::isUnreachable)) {
+                return CompletableFuture.completedFuture(some.values().stream().findFirst());
+              }
+              // The response may have had no room for them.
+              List<Listed> again =
+                  groups.stream()
+                      .filter(
+                          one ->
+                              some.getOrDefault(one.group(), GroupOffsets.LEFT_OUT).isUnreachable())
+                      .toList();
+              return again.isEmpty() || again.size() == groups.size()
+                  ? CompletableFuture.completedFuture(rest)
+                  : readInto(found, again, rest).thenApply(failed -> rest);
             });
   }
 

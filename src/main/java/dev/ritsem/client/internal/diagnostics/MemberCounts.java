@@ -58,17 +58,23 @@ public final class MemberCounts {
     for (List<GroupLag> some : ClusterClient.parts(alike, GROUPS_PER_REQUEST)) {
       responds =
           responds.thenCompose(
-              still ->
-                  still
-                      ? members(some)
-                          .thenApply(
-                              found -> {
-                                counts.putAll(found);
-                                return !found.isEmpty();
-                              })
-                      : CompletableFuture.completedFuture(false));
+              still -> still ? countInto(counts, some) : CompletableFuture.completedFuture(false));
     }
     return responds.thenApply(ended -> counts);
+  }
+
+  /** Asks again for groups that a response may have had no room for. False if it yields nothing. */
+  private CompletionStage<Boolean> countInto(Map<String, Integer> counts, List<GroupLag> groups) {
+    return members(groups)
+        .thenCompose(
+            found -> {
+              counts.putAll(found);
+              List<GroupLag> again =
+                  groups.stream().filter(one -> !found.containsKey(one.group())).toList();
+              return again.isEmpty() || again.size() == groups.size()
+                  ? CompletableFuture.completedFuture(!found.isEmpty())
+                  : countInto(counts, again).thenApply(yielded -> true);
+            });
   }
 
   /** Kafka's handlers would copy the descriptions, and parse what any member may have written. */

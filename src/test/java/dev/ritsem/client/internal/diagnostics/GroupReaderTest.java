@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Partition;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
@@ -22,6 +23,7 @@ import org.apache.kafka.clients.admin.internals.CoordinatorKey;
 import org.apache.kafka.clients.admin.internals.DescribeConsumerGroupsHandler;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
@@ -84,6 +86,45 @@ class GroupReaderTest {
     commit("wide", "wide", WIDE_PARTITIONS, END);
 
     assertThat(read(1).join().groups()).extracting(GroupLag::lag).containsExactly(0L);
+  }
+
+  @Test
+  void groupsThatDidNotFitIntoAResponseAreAskedForAgain() {
+    List.of("a", "b", "c").forEach(group -> commit(group, "narrow", 1, END));
+    ClusterReader full =
+        new ClusterReader(
+            (broker, api, request, version) ->
+                request instanceof ConsumerGroupDescribeRequestData describe
+                    ? CompletableFuture.completedFuture(onlyTheFirst(describe))
+                    : respond(api, request).thenApply(GroupReaderTest::onlyTheFirstOffsets),
+            new BrokerId(1),
+            Runnable::run);
+    Map<TopicPartition, Long> ends = Map.of(new TopicPartition("narrow", 0), END);
+
+    List<GroupLag> lags =
+        new GroupReader(full, clock, 1_000).read(STATE, ends).toCompletableFuture().join().groups();
+
+    assertThat(new MemberCounts(full).count(lags))
+        .isCompletedWithValue(Map.of("a", 0, "b", 0, "c", 0));
+    assertThat(lags).extracting(GroupLag::lag).containsExactly(0L, 0L, 0L);
+  }
+
+  private static ApiMessage onlyTheFirst(ConsumerGroupDescribeRequestData request) {
+    List<DescribedGroup> all =
+        request.groupIds().stream().map(id -> new DescribedGroup().setGroupId(id)).toList();
+    all.stream()
+        .skip(1)
+        .forEach(one -> one.setErrorCode(ErrorCode.COORDINATOR_NOT_AVAILABLE.code()));
+    return new ConsumerGroupDescribeResponseData().setGroups(all);
+  }
+
+  private static ApiMessage onlyTheFirstOffsets(ApiMessage response) {
+    if (response instanceof OffsetFetchResponseData offsets) {
+      offsets.groups().stream()
+          .skip(1)
+          .forEach(one -> one.setErrorCode(ErrorCode.COORDINATOR_NOT_AVAILABLE.code()));
+    }
+    return response;
   }
 
   @Test

@@ -39,8 +39,9 @@ public final class DescribeGroupsHandler implements RequestHandler<DescribeGroup
             AuthorizedOperations.onGroup(
                 context.access(), id, request.includeAuthorizedOperations());
     NamedGroups.of(request.groups(), context.access(), AclOperation.DESCRIBE, ResourceType.GROUP)
-        .answer(
+        .describe(
             reply,
+            context.version(),
             all -> new DescribeGroupsResponseData().setGroups(all),
             (id, why) -> refused(id, why, context.version(), operations),
             part ->

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -30,7 +31,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param refused a group with an error
  * @param topics the names that a group in the response contains
  */
-record GroupDescriber<D, T>(
+record GroupDescriber<D, T extends Message>(
     BiFunction<String, ResponseCallback<D>, GroupRequest> request,
     Function<List<T>, ApiMessage> response,
     BiFunction<String, Refusal, T> refused,
@@ -55,8 +56,9 @@ record GroupDescriber<D, T>(
       BiFunction<D, Integer, T> answer) {
     RequestAccess access = context.access();
     NamedGroups.of(ids, access, AclOperation.DESCRIBE, ResourceType.GROUP)
-        .answer(
+        .describe(
             reply,
+            context.version(),
             response,
             refused,
             part -> {

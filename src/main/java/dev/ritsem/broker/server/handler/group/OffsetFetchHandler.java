@@ -72,8 +72,9 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
             context.access(),
             AclOperation.DESCRIBE,
             ResourceType.GROUP)
-        .answer(
+        .describe(
             reply,
+            version,
             all ->
                 many
                     ? new OffsetFetchResponseData().setGroups(all)

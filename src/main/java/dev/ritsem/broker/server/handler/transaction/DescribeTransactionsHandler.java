@@ -41,8 +41,9 @@ public final class DescribeTransactionsHandler
             access,
             AclOperation.DESCRIBE,
             ResourceType.TRANSACTIONAL_ID)
-        .answer(
+        .describe(
             reply,
+            context.version(),
             all -> new DescribeTransactionsResponseData().setTransactionStates(all),
             DescribeTransactionsHandler::refused,
             part ->

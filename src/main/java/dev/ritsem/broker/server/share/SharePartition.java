@@ -667,6 +667,7 @@ public final class SharePartition {
       end(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
     forget.accept(this);
+    changed();
   }
 
   /** Discards the state, unless responses wait for a write that is in flight. */

@@ -3,7 +3,9 @@ package dev.ritsem.broker.server.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.server.Connection;
 import java.util.Collection;
@@ -27,9 +29,10 @@ public final class ShareSession {
   private final String account;
   private final SharedBudget<String>.Claim memory;
 
-  /** Guarded by this, like the next two. */
+  /** Guarded by this, like the next three. */
   private Set<SharePartitionKey> partitions = new LinkedHashSet<>();
 
+  private final Set<Runnable> endListeners = Shrinking.linkedSet();
   private int nextEpoch = 1;
   private int largestSize;
   private volatile int size;
@@ -131,13 +134,39 @@ public final class ShareSession {
     }
   }
 
-  /** Whether the records of its member have been released. */
+  /** Whether it was ended or replaced, so that no records may be acquired for it. */
   public boolean hasEnded() {
     return hasEnded;
   }
 
+  /**
+   * Runs a listener when the session ends or is replaced, or at once if that has happened.
+   *
+   * @param listener runs on any thread and must not block
+   */
+  public Waiter awaitEnd(Runnable listener) {
+    synchronized (this) {
+      if (!hasEnded) {
+        endListeners.add(listener);
+        return () -> forget(listener);
+      }
+    }
+    listener.run();
+    return () -> {};
+  }
+
+  private synchronized void forget(Runnable listener) {
+    endListeners.remove(listener);
+  }
+
   void end() {
-    hasEnded = true;
+    List<Runnable> listeners;
+    synchronized (this) {
+      hasEnded = true;
+      listeners = List.copyOf(endListeners);
+      endListeners.clear();
+    }
+    listeners.forEach(Runnable::run);
   }
 
   /** Drops the partitions too, because fetches that wait still refer to this object. */

@@ -97,6 +97,7 @@ public final class ShareSessions {
             opened -> memory.transients().claim(connection.account(), 0, () -> evictSoon(opened)));
     ShareSession replaced = sessions.put(member, session);
     if (replaced != null) {
+      replaced.end();
       replaced.releaseMemory();
     }
     charge(session, SESSION_BYTES + HeapSize.of(groupId) + HeapSize.of(memberId));

@@ -587,6 +587,36 @@ class ShareCostsTest {
     assertThat(first.get()).isNull();
   }
 
+  /** It would keep the session, its connection and its share partitions, all without a charge. */
+  @ParameterizedTest
+  @ValueSource(ints = {ShareSessions.OPEN_EPOCH, ShareSessions.FINAL_EPOCH})
+  void aWaitingFetchEndsWithItsSession(int nextEpoch) {
+    var waiting = HandlerCalls.start(handler, 2, request(0).setMaxWaitMs(60_000), connection);
+    loop.runScheduled();
+    assertThat(waiting.sent()).isNotDone();
+
+    fetch(request(nextEpoch));
+
+    assertThat(waiting.sent()).isCompleted();
+    assertThat(((ShareFetchResponseData) waiting.sent().join()).errorCode()).isZero();
+  }
+
+  /** A session can open while the last one of its group ends. */
+  @Test
+  void aWaitingFetchKeepsNoClosedSharePartition() {
+    var closed = new WeakReference<>(share("g", 0, "mallory"));
+    finishWork();
+    var waiting = HandlerCalls.start(handler, 2, request(0, 0).setMaxWaitMs(60_000), connection);
+    loop.runScheduled();
+
+    shares.unused("g");
+    loop.runScheduled();
+    System.gc();
+
+    assertThat(waiting.sent()).isNotDone();
+    assertThat(closed.get()).isNull();
+  }
+
   @Test
   void aClosedSharePartitionLeavesNeitherItsRecordsNorATimer() {
     log.append(Compression.NONE, 1);

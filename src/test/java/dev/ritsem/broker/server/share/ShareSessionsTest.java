@@ -13,6 +13,7 @@ import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.SteppedLoop;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Replaced;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -154,6 +155,20 @@ class ShareSessionsTest {
     sessions.end(ended);
 
     assertThat(List.of(replaced, ended)).allMatch(session -> session.partitions().isEmpty());
+  }
+
+  @Test
+  void theEndOfASessionReachesLateListenersButNoCancelledOnes() {
+    ShareSession session = sessions.open("g", "m", connection);
+    List<String> told = new ArrayList<>();
+    session.awaitEnd(() -> told.add("cancelled")).cancel();
+    var early = session.awaitEnd(() -> told.add("early"));
+
+    sessions.end(session);
+    early.cancel();
+    session.awaitEnd(() -> told.add("late")).cancel();
+
+    assertThat(told).containsExactly("early", "late");
   }
 
   private ShareSession openWithMany(String memberId) {

@@ -88,7 +88,8 @@ final class ShareFetchOperation {
   private final Set<SharePartitionKey> acknowledged = new HashSet<>();
   private final List<Waiter> waiters = new ArrayList<>();
   private final AtomicBoolean woken = new AtomicBoolean();
-  private final Runnable onClose = this::onClose;
+  private final Runnable onClose = this::stopWaiting;
+  private Waiter sessionEnd = () -> {};
   private @Nullable ScheduledFuture<?> deadline;
   private int chargedPartitions;
   private int openAcknowledgements;
@@ -245,6 +246,7 @@ final class ShareFetchOperation {
               .connection()
               .eventLoop()
               .schedule(() -> inTurn(this::readAtEnd), request.maxWaitMs(), TimeUnit.MILLISECONDS);
+      sessionEnd = session.awaitEnd(this::onSessionEnd);
     }
   }
 
@@ -260,13 +262,21 @@ final class ShareFetchOperation {
   }
 
   /**
-   * The connection ends. If this broker is stopping, the client still gets the responses to later
-   * requests, so this one needs a response too.
+   * The connection or the session ends. If this broker is stopping, the client still gets the
+   * responses to later requests, so this one needs a response too.
    */
-  private void onClose() {
+  private void stopWaiting() {
     if (!isFetched && !isEnded) {
       fetched();
     }
+  }
+
+  /** Takes no turn, because what this request keeps is no longer charged. Called on any thread. */
+  private void onSessionEnd() {
+    context
+        .connection()
+        .eventLoop()
+        .execute(() -> RequestTask.guard(reply, this::stopWaiting, this::giveUp));
   }
 
   /** Records may have become available; called on any thread. */
@@ -438,6 +448,8 @@ final class ShareFetchOperation {
       count(key, Event.SHARE_FETCH_REQUESTS, 1);
     }
     cancelWaiters();
+    sessionEnd.cancel();
+    awaited.clear();
     if (deadline != null) {
       deadline.cancel(false);
       context.connection().forgetOnClose(onClose);

@@ -43,11 +43,23 @@ public final class HeapSize {
 
   private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  private HeapSize() {}
+  private final long max;
+
+  /** The bytes of the elements that have been measured to their end. */
+  private long counted;
+
+  private HeapSize(long max) {
+    this.max = max;
+  }
 
   /** The estimate in bytes. The value must not refer to services, threads or callbacks. */
   public static long of(@Nullable Object value) {
-    return value instanceof String text ? ofText(text) : new HeapSize().measure(value);
+    return value instanceof String text ? ofText(text) : upTo(Long.MAX_VALUE, value);
+  }
+
+  /** The lesser of {@code max} and the estimate. Takes no longer than for a value of that size. */
+  public static long upTo(long max, @Nullable Object value) {
+    return Math.min(max, new HeapSize(max).measure(value));
   }
 
   /** A string takes two bytes for each character unless all are in Latin-1. */
@@ -88,7 +100,13 @@ public final class HeapSize {
   private long ofElements(Iterable<?> elements, int bytesEach) {
     long bytes = COLLECTION_BYTES;
     for (Object element : elements) {
-      bytes += bytesEach + measure(element);
+      long before = counted;
+      long ofElement = bytesEach + measure(element);
+      bytes += ofElement;
+      counted = before + ofElement;
+      if (counted >= max) {
+        break;
+      }
     }
     return bytes;
   }

@@ -11,5 +11,10 @@ public sealed interface ConfigRequest<R> extends ControllerRequest<R> {
 
   /** Changes the configs of groups, which override the brokers' settings. */
   record AlterGroupConfigs(List<GroupConfigAlteration> alterations, boolean validateOnly)
-      implements ConfigRequest<List<GroupConfigResult>> {}
+      implements ConfigRequest<List<GroupConfigResult>> {
+    @Override
+    public void checkSize() {
+      GroupConfigChanges.checkSize(alterations);
+    }
+  }
 }

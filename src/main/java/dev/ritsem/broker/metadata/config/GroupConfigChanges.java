@@ -77,7 +77,7 @@ final class GroupConfigChanges {
     return configs.isEmpty() ? 0 : CborFields.bytesMax(group) + CborFields.bytesMax(configs);
   }
 
-  private static void checkSize(List<GroupConfigAlteration> alterations) {
+  static void checkSize(List<GroupConfigAlteration> alterations) {
     RequestLimits.checkEntries(alterations);
     RequestLimits.checkText(
         alterations.stream()

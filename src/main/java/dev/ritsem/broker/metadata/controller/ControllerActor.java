@@ -133,7 +133,8 @@ public final class ControllerActor
   private final ControllerCore core;
   private final Supplier<List<ObserverStatus>> observers;
   private final CommitListener commits;
-  private final WaitingClientAsks ofClients = new WaitingClientAsks();
+  private final WaitingClientAsks ofClients =
+      new WaitingClientAsks(OperationLimit.CONTROLLER_REQUESTS.bytes());
 
   /** Whether a {@link ClientTurn} is on its way. */
   private boolean isTurnSent;
@@ -378,11 +379,19 @@ public final class ControllerActor
       return ofQuorum(
           image, (Ask<QuorumStatus>) command, quorum -> quorum.change(request.change()));
     } else if (command.isOfClient()) {
-      ofClients.add(command);
-      sendTurn();
-      return Effect().noReply();
+      return awaitTurn(image, command);
     }
     return decide(image, command, core.newVerdicts());
+  }
+
+  private <R> ReplyEffect<MetadataEvent, ClusterImage> awaitTurn(ClusterImage image, Ask<R> ask) {
+    if (!ofClients.tryAdd(ask)) {
+      String why = "Too many requests of clients wait for the controller; try again later.";
+      return Effect()
+          .reply(ask.replyTo(), rejection(ask, ErrorCode.THROTTLING_QUOTA_EXCEEDED, why, image));
+    }
+    sendTurn();
+    return Effect().noReply();
   }
 
   private void sendTurn() {

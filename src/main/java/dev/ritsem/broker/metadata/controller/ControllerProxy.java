@@ -93,6 +93,13 @@ public final class ControllerProxy implements Controller {
 
   @Override
   public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+    if (account != null) {
+      try {
+        request.checkSize();
+      } catch (WireException refusal) {
+        return CompletableFuture.failedFuture(refusal);
+      }
+    }
     return ask(request, timeout, request.retries());
   }
 

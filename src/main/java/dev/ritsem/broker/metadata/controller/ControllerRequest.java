@@ -25,4 +25,12 @@ public interface ControllerRequest<R> extends ControlMessage {
   default int retries() {
     return 0;
   }
+
+  /**
+   * Checks the {@link RequestLimits} that need no metadata, so that a client's request that is sure
+   * to be refused is not sent.
+   *
+   * @throws dev.ritsem.base.WireException if the request is too large
+   */
+  default void checkSize() {}
 }

@@ -1,5 +1,7 @@
 package dev.ritsem.broker.metadata.controller;
 
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Ask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,21 +16,61 @@ import org.jspecify.annotations.Nullable;
  * The requests of clients that wait for the controller. Accounts take turns, and the requests of
  * each stay in order. They wait outside of the controller's mailbox, where they would delay the
  * nodes' requests for elections, ISRs and producer ids. Not thread-safe.
+ *
+ * <p>Their bytes are limited here too, because {@link ClientRequests} knows only those of one node.
+ * A huge request counts as the limit, and all together get less than twice that, so only one waits.
  */
 final class WaitingClientAsks {
+  /** A request of this size is huge with any heap, because measuring it would take too long. */
+  private static final long MEASURED_BYTES_MAX = 8 * 1024 * 1024;
+
+  /** An account's only request always has room if it takes at most this part of the limit. */
+  private static final int ORDINARY_PART = 250;
+
+  /** The estimate for the address of the sender and the place in the queue. */
+  private static final int ASK_BYTES = 512;
+
+  private final long limit;
+  private final Limiter<String> held = new Limiter<>();
+
   /** None is empty; the first has the next turn. */
   private final Map<String, Deque<WaitingAsk>> byAccount = new LinkedHashMap<>();
 
   /** Counts the calls of {@link #removeOverdue}. */
   private long interval;
 
-  private record WaitingAsk(Ask<?> ask, long sinceInterval) {}
+  private record WaitingAsk(Ask<?> ask, String account, long bytes, long sinceInterval) {}
 
-  void add(Ask<?> ask) {
+  WaitingClientAsks(long limit) {
+    this.limit = limit;
+  }
+
+  /** Returns false if there is no room. One without an account is a node's, and always has room. */
+  boolean tryAdd(Ask<?> ask) {
     String account = ask.account() == null ? Objects.requireNonNull(ask.client()) : ask.account();
+    long bytes = bytesOf(ask);
+    if (ask.account() == null
+        || (bytes <= limit / ORDINARY_PART && !byAccount.containsKey(account))) {
+      held.acquire(account, bytes);
+    } else if (!held.tryAcquire(account, bytes, 2 * limit - limit / 4, limit + limit / 4)) {
+      return false;
+    }
     byAccount
         .computeIfAbsent(account, first -> new ArrayDeque<>())
-        .add(new WaitingAsk(ask, interval));
+        .add(new WaitingAsk(ask, account, bytes, interval));
+    return true;
+  }
+
+  private long bytesOf(Ask<?> ask) {
+    long huge = Math.min(limit, MEASURED_BYTES_MAX);
+    long bytes = ASK_BYTES + HeapSize.of(ask.client()) + HeapSize.upTo(huge, ask.request());
+    return bytes < huge ? bytes : limit;
+  }
+
+  private Ask<?> removeOldest(Deque<WaitingAsk> waiting) {
+    WaitingAsk oldest = waiting.remove();
+    held.release(oldest.account(), oldest.bytes());
+    return oldest.ask();
   }
 
   boolean isEmpty() {
@@ -42,7 +84,7 @@ final class WaitingClientAsks {
     }
     String account = byAccount.keySet().iterator().next();
     Deque<WaitingAsk> waiting = Objects.requireNonNull(byAccount.remove(account));
-    Ask<?> oldest = waiting.remove().ask();
+    Ask<?> oldest = removeOldest(waiting);
     if (!waiting.isEmpty()) {
       byAccount.put(account, waiting);
     }
@@ -54,7 +96,7 @@ final class WaitingClientAsks {
     List<Ask<?>> overdue = new ArrayList<>();
     for (Deque<WaitingAsk> waiting : byAccount.values()) {
       while (!waiting.isEmpty() && waiting.element().sinceInterval() < interval) {
-        overdue.add(waiting.remove().ask());
+        overdue.add(removeOldest(waiting));
       }
     }
     byAccount.values().removeIf(Deque::isEmpty);

@@ -81,7 +81,7 @@ final class TopicConfigChanges {
     return new ControllerResult<>(validateOnly ? List.of() : events, results);
   }
 
-  private static void checkSize(List<ConfigAlteration> alterations) {
+  static void checkSize(List<ConfigAlteration> alterations) {
     RequestLimits.checkEntries(alterations);
     RequestLimits.checkText(
         alterations.stream().mapToLong(one -> ConfigOperation.textOf(one.operations())).sum());

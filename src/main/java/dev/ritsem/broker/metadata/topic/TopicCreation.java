@@ -87,13 +87,7 @@ final class TopicCreation {
 
   private void checkSize(List<NewTopic> topics) {
     long partitions = 0;
-    long chars = 0;
     for (NewTopic topic : topics) {
-      chars += topic.name().length();
-      for (Map.Entry<String, @Nullable String> config : topic.configs().entrySet()) {
-        String value = config.getValue();
-        chars += config.getKey().length() + (value == null ? 0 : value.length());
-      }
       if (!topic.assignments().isEmpty()) {
         partitions += topic.assignments().size();
       } else if (topic.partitions() == NewTopic.USE_DEFAULT) {
@@ -106,7 +100,19 @@ final class TopicCreation {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION, "Excessively large number of partitions per request.");
     }
+    checkEntriesAndText(topics);
+  }
+
+  static void checkEntriesAndText(List<NewTopic> topics) {
     RequestLimits.checkEntries(topics);
+    long chars = 0;
+    for (NewTopic topic : topics) {
+      chars += topic.name().length();
+      for (Map.Entry<String, @Nullable String> config : topic.configs().entrySet()) {
+        String value = config.getValue();
+        chars += config.getKey().length() + (value == null ? 0 : value.length());
+      }
+    }
     RequestLimits.checkText(chars);
   }
 

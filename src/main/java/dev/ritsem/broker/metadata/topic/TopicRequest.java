@@ -6,6 +6,7 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.quota.MutationClient;
 import java.time.Duration;
 import java.util.List;
@@ -24,20 +25,40 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
     public CreateTopics(List<NewTopic> topics, boolean validateOnly) {
       this(topics, validateOnly, null);
     }
+
+    @Override
+    public void checkSize() {
+      TopicCreation.checkEntriesAndText(topics);
+    }
   }
 
   /** Deletes topics, each by its name or by its id. */
   record DeleteTopics(List<TopicRef> topics, @Nullable MutationClient client)
-      implements TopicRequest<List<TopicResult>> {}
+      implements TopicRequest<List<TopicResult>> {
+    @Override
+    public void checkSize() {
+      RequestLimits.checkEntries(topics);
+    }
+  }
 
   /** Increases partition counts; the result has the new total. */
   record CreatePartitions(
       List<NewPartitions> topics, boolean validateOnly, @Nullable MutationClient client)
-      implements TopicRequest<List<TopicResult>> {}
+      implements TopicRequest<List<TopicResult>> {
+    @Override
+    public void checkSize() {
+      RequestLimits.checkEntries(topics);
+    }
+  }
 
   /** Changes topic configs (KIP-339). */
   record AlterTopicConfigs(List<ConfigAlteration> alterations, boolean validateOnly)
-      implements TopicRequest<List<TopicResult>> {}
+      implements TopicRequest<List<TopicResult>> {
+    @Override
+    public void checkSize() {
+      TopicConfigChanges.checkSize(alterations);
+    }
+  }
 
   /**
    * Finds the topics that have segments in the remote storage, by their settings. The response has

@@ -60,6 +60,7 @@ import dev.ritsem.testing.Seeds;
 import dev.ritsem.testing.TestActors;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -302,6 +303,62 @@ class ControllerActorTest {
       blocks.add(answer(block));
     }
     assertThat(blocks).isSorted();
+  }
+
+  @Test
+  void theHugeRequestsOfSeveralNodesDoNotWaitTogether() throws Exception {
+    CompletableFuture<Integer> allSent = new CompletableFuture<>();
+    CompletableFuture<Integer> busy = new CompletableFuture<>();
+    SubjectControl control =
+        decisions -> {
+          decisions.on(
+              Slow.class,
+              (image, request) -> {
+                busy.complete(1);
+                return ControllerResult.unchanged(allSent.join());
+              });
+          decisions.on(Huge.class, (image, request) -> ControllerResult.unchanged(1));
+        };
+    ActorRef<ControllerActor.Command> actor =
+        spawnIn(
+            deployment(),
+            ClusterFixture.settings(),
+            new ControllerCore(List.of(control)),
+            publisher);
+    Controller one = new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve");
+    Controller other = new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve");
+    Huge huge = new Huge("x".repeat(9_000_000));
+    var unused = one.ask(new Slow());
+    answer(busy);
+
+    CompletionStage<Integer> first = one.ask(huge);
+    CompletionStage<Integer> second = other.ask(huge);
+    allSent.complete(1);
+
+    assertThat(answer(first)).isEqualTo(1);
+    assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, second);
+    assertThat(answer(other.ask(huge))).isEqualTo(1);
+  }
+
+  private record Huge(String text) implements ControllerRequest<Integer> {}
+
+  @Test
+  void aClientsRequestAboveTheLimitsIsNotSent() {
+    Controller client =
+        new ControllerProxy(actors.system().ignoreRef(), actors.system(), publisher)
+            .onBehalfOf("eve");
+    String text = "1".repeat(RequestLimits.TEXT_CHARS_MAX);
+    List<ConfigOperation> operations = List.of(ConfigOperation.set("retention.ms", text));
+    List<ControllerRequest<?>> requests =
+        List.of(
+            new AlterTopicConfigs(List.of(ConfigAlteration.incremental("a", operations)), false),
+            new CreateTopics(List.of(NewTopic.withDefaults("a" + text)), false),
+            new CreatePartitions(
+                Collections.nCopies(50_001, NewPartitions.increaseTo("a", 4)), false, null));
+
+    for (ControllerRequest<?> request : requests) {
+      assertRefused(ErrorCode.POLICY_VIOLATION, client.ask(request, Duration.ofMillis(1)));
+    }
   }
 
   private Controller busyUntil(CompletableFuture<Integer> allSent) {

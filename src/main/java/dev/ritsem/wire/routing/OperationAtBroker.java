@@ -95,7 +95,10 @@ record OperationAtBroker<K, V>(
         List.of());
   }
 
-  /** For keys that one API does not know, some operations go on with another one. */
+  /**
+   * Asks again as long as the rest shrinks: a response may have had no room for it. For keys that
+   * one API does not know, some operations go on with another one.
+   */
   private CompletionStage<Responses<K, V>> withRest(
       RequestAndKeys<K> request, ApiResult<K, V> result) {
     Responses<K, V> known = new Responses<>(result.completedKeys, result.failedKeys);
@@ -107,6 +110,7 @@ record OperationAtBroker<K, V>(
     for (RequestAndKeys<K> next : rest.isEmpty() ? List.<RequestAndKeys<K>>of() : requests(rest)) {
       parts.add(
           next.request.apiKey() == request.request.apiKey()
+                  && next.keys.size() >= request.keys.size()
               ? CompletableFuture.completedFuture(Responses.failed(next.keys, notReady(next.keys)))
               : send(next));
     }

@@ -86,7 +86,12 @@ public final class NamedGroups {
       BiFunction<String, Refusal, T> refused,
       Consumer<Part<T>> ask) {
     WaitingParts<T> waiting = new WaitingParts<>(ids.size(), reply, version, refused);
-    complete(ResponseParts.of(ids.size(), response, reply), waiting::refuse, waiting::keep, ask);
+    Function<List<T>, ApiMessage> releasing =
+        parts -> {
+          waiting.release();
+          return response.apply(parts);
+        };
+    complete(ResponseParts.of(ids.size(), releasing, reply), waiting::refuse, waiting::keep, ask);
   }
 
   /** The same for a response of small parts that can be slow to make. */

@@ -53,4 +53,9 @@ final class WaitingParts<T extends Message> {
     reply.hold(bytes);
     return part;
   }
+
+  /** Takes the charge back when all parts are there: the response is charged by itself. */
+  void release() {
+    reply.hold(freeBytes.getAndSet(BYTES_MAX) - BYTES_MAX);
+  }
 }

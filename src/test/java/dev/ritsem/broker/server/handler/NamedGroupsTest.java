@@ -90,6 +90,14 @@ class NamedGroupsTest {
   }
 
   @Test
+  void theChargeForWaitingPartsEndsWhenTheResponseIsMade() {
+    FutureReply reply = describe(withMetadata(500), List.of("a", "b", "c"));
+
+    assertThat(reply.sent()).isCompleted();
+    assertThat(reply.held()).hasValue(0);
+  }
+
+  @Test
   void theLastPartMayExceedTheLimitSoThatRetriesEnd() {
     RecordedGroups groups = withMetadata(LIMIT);
 
@@ -103,10 +111,17 @@ class NamedGroupsTest {
   void thousandsOfSmallGroupsFitIntoOneResponseWithASmallHeap() {
     List<String> ids = IntStream.range(0, GroupLimits.GROUPS_MAX).mapToObj(i -> "g" + i).toList();
 
-    FutureReply reply = describe(withMetadata(500), ids);
+    RecordedGroups groups = withMetadata(500, ids.get(ids.size() - 1));
+
+    FutureReply reply = describe(groups, ids);
+    long heldWhileWaiting = reply.held().get();
+    groups
+        .last(DescribeClassicGroup.class)
+        .reply()
+        .send(new ClassicGroupDescription(ids.get(ids.size() - 1), "Empty", "", "", List.of()));
 
     assertThat(errors(reply)).hasSameSizeAs(ids).containsOnly(ErrorCode.NONE);
-    assertThat(reply.held().get()).isLessThan(16 << 20);
+    assertThat(heldWhileWaiting).isLessThan(16 << 20);
   }
 
   private static RecordedGroups withMetadata(int bytes, String... unanswered) {

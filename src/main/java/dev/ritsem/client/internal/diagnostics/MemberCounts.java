@@ -67,18 +67,26 @@ public final class MemberCounts {
   private CompletionStage<Boolean> countInto(Map<String, Integer> counts, List<GroupLag> groups) {
     return members(groups)
         .thenCompose(
-            found -> {
+            all -> {
+              Map<String, Integer> found = withCode(ErrorCode.NONE, all);
+              Map<String, Integer> refused = withCode(ErrorCode.COORDINATOR_NOT_AVAILABLE, all);
               counts.putAll(found);
               List<GroupLag> again =
-                  groups.stream().filter(one -> !found.containsKey(one.group())).toList();
+                  groups.stream().filter(one -> refused.containsKey(one.group())).toList();
               return again.isEmpty() || again.size() == groups.size()
                   ? CompletableFuture.completedFuture(!found.isEmpty())
-                  : countInto(counts, again).thenApply(yielded -> true);
+                  : countInto(counts, again).thenApply(yielded -> yielded || !found.isEmpty());
             });
   }
 
+  private static Map<String, Integer> withCode(ErrorCode code, List<Count> counts) {
+    return counts.stream()
+        .filter(one -> one.errorCode() == code.code())
+        .collect(Collectors.toMap(Count::group, Count::members, (first, second) -> first));
+  }
+
   /** Kafka's handlers would copy the descriptions, and parse what any member may have written. */
-  private CompletionStage<Map<String, Integer>> members(List<GroupLag> groups) {
+  private CompletionStage<List<Count>> members(List<GroupLag> groups) {
     int coordinator = groups.get(0).coordinator();
     List<String> ids = groups.stream().map(GroupLag::group).toList();
     CompletionStage<Stream<Count>> counts =
@@ -141,11 +149,6 @@ public final class MemberCounts {
                                           one.groupId(), one.errorCode(), one.members().size())));
           default -> CompletableFuture.completedFuture(Stream.empty());
         };
-    return counts
-        .thenApply(
-            all ->
-                all.filter(one -> one.errorCode() == ErrorCode.NONE.code())
-                    .collect(Collectors.toMap(Count::group, Count::members)))
-        .exceptionally(unreachable -> Map.of());
+    return counts.thenApply(Stream::toList).exceptionally(unreachable -> List.of());
   }
 }

@@ -109,6 +109,36 @@ class GroupReaderTest {
     assertThat(lags).extracting(GroupLag::lag).containsExactly(0L, 0L, 0L);
   }
 
+  @Test
+  void aDeletedGroupIsNotAskedForAgain() {
+    ClusterReader full =
+        new ClusterReader(
+            (broker, api, request, version) ->
+                CompletableFuture.completedFuture(
+                    onlyTheLast((ConsumerGroupDescribeRequestData) request)),
+            new BrokerId(1),
+            Runnable::run);
+    List<GroupLag> lags =
+        List.of("a", "b", "deleted").stream()
+            .map(
+                id ->
+                    new GroupLag(
+                        id, "Stable", "consumer", 1, 0L, null, null, List.of(), null, null))
+            .toList();
+
+    assertThat(new MemberCounts(full).count(lags)).isCompletedWithValue(Map.of("a", 0, "b", 0));
+  }
+
+  private static ApiMessage onlyTheLast(ConsumerGroupDescribeRequestData request) {
+    List<DescribedGroup> all =
+        request.groupIds().stream().map(id -> new DescribedGroup().setGroupId(id)).toList();
+    all.forEach(one -> one.setErrorCode(ErrorCode.COORDINATOR_NOT_AVAILABLE.code()));
+    DescribedGroup last = all.get(all.size() - 1);
+    last.setErrorCode(
+        (last.groupId().equals("deleted") ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE).code());
+    return new ConsumerGroupDescribeResponseData().setGroups(all);
+  }
+
   private static ApiMessage onlyTheFirst(ConsumerGroupDescribeRequestData request) {
     List<DescribedGroup> all =
         request.groupIds().stream().map(id -> new DescribedGroup().setGroupId(id)).toList();

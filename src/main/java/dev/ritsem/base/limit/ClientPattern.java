@@ -57,6 +57,11 @@ public final class ClientPattern {
     }
   }
 
+  /** The number of capturing groups. */
+  public int groupCount() {
+    return pattern.groupCount();
+  }
+
   /** Whether the whole text matches. Only for small patterns and texts: the time has no limit. */
   public boolean matches(CharSequence text) {
     return pattern.matcher(text).matches();

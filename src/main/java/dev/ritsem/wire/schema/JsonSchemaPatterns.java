@@ -57,7 +57,7 @@ final class JsonSchemaPatterns {
     Compiled known = patterns.get(regex);
     if (known == null) {
       known = compile(regex);
-      long groups = regex.chars().filter(c -> c == '(').count();
+      long groups = known.pattern() == null ? 0 : known.pattern().groupCount();
       long keptSize = known.size() + groups * known.size() / SLOTS_PER_SIZE;
       totalSize += keptSize;
       if (totalSize > TOTAL_SIZE_MAX) {

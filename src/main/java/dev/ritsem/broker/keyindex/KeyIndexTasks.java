@@ -5,12 +5,11 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.TaskSlot;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,24 +40,7 @@ final class KeyIndexTasks {
   private volatile boolean isClosed;
 
   /** The task that waits for its turn. */
-  private volatile Offer offered = new Offer(() -> {});
-
-  /** Runs a task once and then does not refer to it, because a turn cannot be withdrawn. */
-  private static final class Offer implements Runnable {
-    private final AtomicReference<@Nullable Runnable> task;
-
-    Offer(Runnable task) {
-      this.task = new AtomicReference<>(task);
-    }
-
-    @Override
-    public void run() {
-      Runnable taken = task.getAndSet(null);
-      if (taken != null) {
-        taken.run();
-      }
-    }
-  }
+  private final TaskSlot offered = new TaskSlot();
 
   /**
    * @param inTurn runs the tasks; a topic may wait there for long
@@ -105,9 +87,8 @@ final class KeyIndexTasks {
   }
 
   private void offer(Runnable task) {
-    Offer next = new Offer(task);
-    offered = next; // first, so that close() sees it or has been seen
-    (isClosed ? blockingIo : inTurn).execute(next);
+    // Asked after the slot is filled, so that close() sees the task or has been seen.
+    offered.offer(task, turn -> (isClosed ? blockingIo : inTurn).execute(turn));
   }
 
   private <T> T runWithinMemory(Function<KeyIndex, T> task) {
@@ -130,7 +111,7 @@ final class KeyIndexTasks {
    */
   void close() {
     isClosed = true;
-    offered.run(); // only fails now, so it does not block
+    offered.runNow(); // only fails now, so it does not block
     Callbacks.onComplete(
         last.thenRunAsync(index::discardTail, blockingIo),
         (done, rejected) -> tailMemory.shrinkTo(0));

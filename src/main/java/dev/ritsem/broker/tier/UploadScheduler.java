@@ -1,5 +1,6 @@
 package dev.ritsem.broker.tier;
 
+import dev.ritsem.base.concurrent.TaskSlot;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Backoff;
@@ -14,12 +15,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +42,7 @@ final class UploadScheduler {
   private final ClockAndRandomness sources;
 
   /** The task that waits for a thread. The queue holds nothing else of this object. */
-  private final AtomicReference<@Nullable Runnable> queued = new AtomicReference<>();
+  private final TaskSlot queued = new TaskSlot();
 
   /** Also read by tasks, metrics and requests. */
   private volatile Role role = Role.OFFLINE;
@@ -124,7 +123,7 @@ final class UploadScheduler {
   void stop() {
     deletes = true;
     role = Role.OFFLINE;
-    if (queued.getAndSet(null) != null) {
+    if (queued.drop()) {
       busy = false;
     }
   }
@@ -312,17 +311,7 @@ final class UploadScheduler {
    */
   private void start(TierThreads.Pool pool, LongSupplier task) {
     busy = true;
-    queued.set(() -> run(task));
-    pool.of(name().topic()).execute(taking(queued));
-  }
-
-  private static Runnable taking(AtomicReference<@Nullable Runnable> queued) {
-    return () -> {
-      Runnable task = queued.getAndSet(null);
-      if (task != null) {
-        task.run();
-      }
-    };
+    queued.offer(() -> run(task), pool.of(name().topic()));
   }
 
   private void run(LongSupplier task) {

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.replication.replica;
 
 import akka.actor.typed.javadsl.ActorContext;
+import dev.ritsem.base.concurrent.TaskSlot;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.repair.LogRepair;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +48,7 @@ final class LogTasks {
   private @Nullable Task running;
 
   /** The running task, while it is a flush that waits for its turn. */
-  private final AtomicReference<@Nullable Runnable> awaitingTurn = new AtomicReference<>();
+  private final TaskSlot awaitingTurn = new TaskSlot();
 
   /** What the next truncation removes. */
   private Runnable truncation = () -> {};
@@ -126,20 +126,7 @@ final class LogTasks {
   }
 
   private Executor turnOf(Log log) {
-    return flush -> {
-      awaitingTurn.set(flush);
-      home.flushes().inTurn(log.id().topic(), blockingIo).execute(unlessDropped(awaitingTurn));
-    };
-  }
-
-  /** Static, so that the queue does not keep a log whose flush was dropped. */
-  private static Runnable unlessDropped(AtomicReference<@Nullable Runnable> waiting) {
-    return () -> {
-      Runnable flush = waiting.getAndSet(null);
-      if (flush != null) {
-        flush.run();
-      }
-    };
+    return flush -> awaitingTurn.offer(flush, home.flushes().inTurn(log.id().topic(), blockingIo));
   }
 
   private Executor executorOf(Task task, Log log) {
@@ -165,7 +152,7 @@ final class LogTasks {
   }
 
   private boolean dropAwaitingTurn() {
-    boolean waited = awaitingTurn.getAndSet(null) != null;
+    boolean waited = awaitingTurn.drop();
     if (waited) {
       running = null;
     }

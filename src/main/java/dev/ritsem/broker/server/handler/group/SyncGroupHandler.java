@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
 import dev.ritsem.broker.coordinator.group.classic.SyncGroup;
@@ -65,7 +66,10 @@ public final class SyncGroupHandler implements RequestHandler<SyncGroupRequestDa
       implements ResponseCallback<SyncGroupResult> {
     @Override
     public void send(SyncGroupResult result) {
-      hold(result.assignment().length());
+      hold(
+          result.assignment().length()
+              + HeapSize.of(result.protocolType())
+              + HeapSize.of(result.protocolName()));
       lazily.send(() -> result);
     }
 

@@ -241,6 +241,17 @@ class ClassicGroupHandlersTest {
   }
 
   @Test
+  void theProtocolOfAWaitingAssignmentIsCharged() {
+    SyncGroupResult result =
+        new SyncGroupResult(ErrorCode.NONE, "t".repeat(30_000), "n".repeat(30_000), Bytes.EMPTY);
+    groups.on(SyncGroup.class, asked -> asked.reply().send(result));
+
+    FutureReply reply = HandlerCalls.start(sync, 3, syncing((short) 3), connection);
+
+    assertThat(reply.held().get()).isGreaterThan(60_000);
+  }
+
+  @Test
   void requiresTheProtocolFromNewClients() {
     SyncGroupRequestData request = syncing((short) 5).setProtocolName(null);
 

@@ -24,6 +24,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * unknown group (KIP-1043); before, its state is Dead.
  */
 public final class DescribeGroupsHandler implements RequestHandler<DescribeGroupsRequestData> {
+  private static final short FIRST_VERSION_WITH_INSTANCE_ID = 4;
   private static final short FIRST_VERSION_WITH_GROUP_ID_NOT_FOUND = 6;
 
   private final GroupCoordinator groups;
@@ -48,23 +49,28 @@ public final class DescribeGroupsHandler implements RequestHandler<DescribeGroup
                 groups.tell(
                     new DescribeClassicGroup(
                         part.id(),
-                        part.with(group -> answer(group, operations.applyAsInt(part.id()))))));
+                        part.with(
+                            group ->
+                                answer(
+                                    group, operations.applyAsInt(part.id()), context.version())))));
   }
 
-  private static DescribedGroup answer(ClassicGroupDescription group, int operations) {
+  private static DescribedGroup answer(
+      ClassicGroupDescription group, int operations, short version) {
     return new DescribedGroup()
         .setGroupId(group.groupId())
         .setGroupState(group.state())
         .setProtocolType(group.protocolType())
         .setProtocolData(group.protocolName())
-        .setMembers(group.members().stream().map(DescribeGroupsHandler::member).toList())
+        .setMembers(group.members().stream().map(member -> member(member, version)).toList())
         .setAuthorizedOperations(operations);
   }
 
-  private static DescribedGroupMember member(ClassicGroupDescription.Member member) {
+  private static DescribedGroupMember member(ClassicGroupDescription.Member member, short version) {
+    // A waiting response is charged only for what its version encodes.
     return new DescribedGroupMember()
         .setMemberId(member.memberId())
-        .setGroupInstanceId(member.instanceId())
+        .setGroupInstanceId(version >= FIRST_VERSION_WITH_INSTANCE_ID ? member.instanceId() : null)
         .setClientId(member.clientId())
         .setClientHost(member.clientHost())
         .setMemberMetadata(member.metadata().array())

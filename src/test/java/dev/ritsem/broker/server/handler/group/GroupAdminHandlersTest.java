@@ -121,6 +121,23 @@ class GroupAdminHandlersTest {
 
   @ParameterizedTest
   @MethodSource("describeVersions")
+  void aDescriptionKeepsInstanceIdsOnlyIfItEncodesThem(short version) {
+    groups.on(DescribeClassicGroup.class, asked -> asked.reply().send(stable(asked.groupId())));
+
+    var response =
+        (DescribeGroupsResponseData)
+            HandlerCalls.respond(
+                new DescribeGroupsHandler(groups.coordinator()),
+                version,
+                new DescribeGroupsRequestData().setGroups(List.of("g")),
+                new HandlerCalls.SomeConnection("PLAINTEXT", null));
+
+    assertThat(response.groups().get(0).members().get(0).groupInstanceId() != null)
+        .isEqualTo(version >= 4);
+  }
+
+  @ParameterizedTest
+  @MethodSource("describeVersions")
   void describesClassicGroups(short version) {
     groups.on(DescribeClassicGroup.class, asked -> asked.reply().send(stable(asked.groupId())));
     DescribeGroupsRequestData request =

@@ -22,6 +22,10 @@ final class ProtobufFiles {
   private final Map<String, FileDescriptor> compiled = new HashMap<>();
   private final List<Descriptor> messages = new ArrayList<>();
   private final ExtensionRegistry extensions = ExtensionRegistry.newInstance();
+
+  /** One for each type, because each has an array as long as the type has oneofs. */
+  private final Map<Descriptor, DynamicMessage> defaults = new HashMap<>();
+
   private final FileDescriptor main;
 
   /**
@@ -65,7 +69,10 @@ final class ProtobufFiles {
   private void add(List<Descriptor> types, List<FieldDescriptor> declared) {
     for (FieldDescriptor extension : declared) {
       if (extension.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-        extensions.add(extension, DynamicMessage.getDefaultInstance(extension.getMessageType()));
+        extensions.add(
+            extension,
+            defaults.computeIfAbsent(
+                extension.getMessageType(), DynamicMessage::getDefaultInstance));
       } else {
         extensions.add(extension);
       }

@@ -3,8 +3,11 @@ package dev.ritsem.wire.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import com.squareup.wire.schema.Linker;
+import com.squareup.wire.schema.ProtoFile;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,22 @@ class DenseSchemasTest {
 
     assertThat(type.weight(text, List.of()) * SchemaCache.BYTES_PER_CHARACTER)
         .isGreaterThan(1_000 * MEMBER_BYTES_MIN);
+  }
+
+  @Test
+  void extensionsOfOneTypeShareTheirDefaultInstance() throws Exception {
+    String text =
+        "message B{extensions 1 to 2;} message M{} extend B{optional M a=1; optional M b=2;}";
+    var source = ProtobufSchema.element("s.proto", text, "The schema");
+    var linked =
+        new Linker(new KnownProtoFiles(), ProtobufErrors.boundedCollector(), true, false)
+            .link(List.of(ProtoFile.Companion.get(source)));
+
+    var extensions = new ProtobufFiles(linked, Map.of("s.proto", source), "s.proto").extensions();
+
+    assertThat(extensions.findImmutableExtensionByName("a").defaultInstance)
+        .isNotNull()
+        .isSameAs(extensions.findImmutableExtensionByName("b").defaultInstance);
   }
 
   @Test

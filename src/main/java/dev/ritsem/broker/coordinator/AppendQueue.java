@@ -35,11 +35,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While one batch is in flight, the writes that fit into one batch collect for the next. Records
  * of another producer's transaction and markers need a batch of their own. It is appended as soon
- * as the log has stored the batch before, and both wait for the replicas together.
+ * as the log has stored the batch before, and both wait for the replicas together. A marker follows
+ * another marker at once, because nothing is built on one, and a user can end thousands of
+ * transactions at a time.
  *
  * <p>When a write is refused, later writes of the same entity are void, because they were built on
- * it, and are dropped. They are all waiting here: only the newest batch can be refused, because the
- * next one is appended only after the log has stored it.
+ * it, and are dropped. They are all waiting here: only the newest batch can be a refused write,
+ * because the next one is appended only after the log has stored it.
  */
 final class AppendQueue {
   /** Maximum number of batches that wait for the replicas. */
@@ -105,6 +107,10 @@ final class AppendQueue {
       return batches == null ? 0 : batches.sizeInBytes();
     }
 
+    private boolean isMarker() {
+      return items.get(0).marker() != null;
+    }
+
     /** All items of a batch have the same guard. */
     @Nullable VerificationGuard guard() {
       PendingWrite write = items.get(0).write();
@@ -128,7 +134,7 @@ final class AppendQueue {
   private static final class InFlight {
     private final Batch batch;
 
-    /** Whether the log has stored the batch. Only the newest batch may not be stored yet. */
+    /** Whether the log has stored the batch. Only a marker has a successor before that. */
     private boolean isStored;
 
     /** The result; null before it is known. */
@@ -212,13 +218,24 @@ final class AppendQueue {
     return inFlight.stream().anyMatch(one -> one.error == null);
   }
 
+  /** Whether the log may yet store a batch that it does not have now. */
+  boolean awaitsLog() {
+    return inFlight.stream().anyMatch(one -> one.error == null && !one.isStored);
+  }
+
   /** Whether {@link #next} returns a batch. */
   boolean hasNext() {
     Item first = waiting.peek();
     InFlight newest = inFlight.peekLast();
     return first != null
         && inFlight.size() < IN_FLIGHT_MAX
-        && (newest == null || (newest.isStored && !first.fitsBehind(newest.batch.items().get(0))));
+        && (newest == null || mayFollow(first, newest));
+  }
+
+  private static boolean mayFollow(Item item, InFlight newest) {
+    return newest.isStored
+        ? !item.fitsBehind(newest.batch.items().get(0))
+        : item.marker() != null && newest.batch.isMarker();
   }
 
   /**
@@ -356,7 +373,7 @@ final class AppendQueue {
     inFlightBytes -= oldest.batch.sizeInBytes();
     oldest.batch.items().forEach(this::release);
     AppendOutcome outcome = AppendOutcome.of(error);
-    if (outcome == AppendOutcome.REFUSED) {
+    if (outcome == AppendOutcome.REFUSED && !oldest.batch.isMarker()) {
       voidAfter(oldest.batch);
     }
     return new Settled(oldest.batch, outcome, error);
@@ -376,12 +393,19 @@ final class AppendQueue {
     waiting.removeIf(isVoid);
   }
 
-  /** Puts the newest batch back, because the reason of its refusal no longer holds. */
+  /**
+   * Puts the newest batch back, because the reason of its refusal no longer holds. A marker that
+   * others have followed is refused instead, and its transaction coordinator sends it again.
+   */
   void retry(Batch batch) {
-    InFlight newest = inFlight.removeLast();
-    if (newest.batch.number() != batch.number()) {
-      throw new IllegalStateException("a batch was appended after a rejected batch");
+    if (inFlight.getLast().batch.number() != batch.number()) {
+      if (!batch.isMarker()) {
+        throw new IllegalStateException("a batch was appended after a rejected batch");
+      }
+      answered(batch, ErrorCode.NOT_ENOUGH_REPLICAS);
+      return;
     }
+    inFlight.removeLast();
     inFlightBytes -= batch.sizeInBytes();
     for (int i = batch.items().size() - 1; i >= 0; i--) {
       Item item = batch.items().get(i);

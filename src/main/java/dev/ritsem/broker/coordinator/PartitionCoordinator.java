@@ -29,6 +29,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -194,7 +195,8 @@ final class PartitionCoordinator<
 
   private record AppendStored(Batch batch) implements Command {}
 
-  private record AppendEnded(Batch batch, AppendResult result) implements Command {}
+  private record AppendEnded(Batch batch, int leaderEpoch, AppendResult result)
+      implements Command {}
 
   private static final TimeReached TIME_REACHED = new TimeReached();
   private static final AppendNext APPEND_NEXT = new AppendNext();
@@ -555,15 +557,15 @@ final class PartitionCoordinator<
     appendDue = false;
     PartitionView view = partition.view();
     epochs.follow(view);
-    Batch batch =
-        appends.next(view.config().batchRules().maxMessageBytes(), shared.clock().nowMs());
-    while (batch != null && batch.batches() == null) {
-      appends.answered(batch, batch.error());
-      settle();
-      batch = appends.next(view.config().batchRules().maxMessageBytes(), shared.clock().nowMs());
-    }
-    if (batch != null && batch.batches() != null) {
-      append(batch, batch.batches());
+    int batchBytesMax = view.config().batchRules().maxMessageBytes();
+    while (appends.hasNext()) {
+      Batch batch = Objects.requireNonNull(appends.next(batchBytesMax, shared.clock().nowMs()));
+      if (batch.batches() == null) {
+        appends.answered(batch, batch.error());
+        settle();
+      } else {
+        append(batch, batch.batches());
+      }
     }
     turns.resumeUnless(appends::isCrowdedBy);
     return proceed();
@@ -571,18 +573,19 @@ final class PartitionCoordinator<
 
   private void append(Batch batch, ValidatedBatches batches) {
     ActorRef<Command> self = getContext().getSelf();
+    int leaderEpoch = epochs.current();
     partition.append(
         new AppendRequest(
             batches,
             AppendRequest.ACKS_ALL,
             shared.settings().appendTimeoutMs(),
-            epochs.current(),
+            leaderEpoch,
             batch.guard(),
             batch.markerVersion(),
             () -> self.tell(new AppendStored(batch)),
             batch.account(),
             Requester.COORDINATOR),
-        result -> self.tell(new AppendEnded(batch, result)));
+        result -> self.tell(new AppendEnded(batch, leaderEpoch, result)));
   }
 
   private Behavior<Command> onAppendStored(AppendStored stored) {
@@ -593,10 +596,11 @@ final class PartitionCoordinator<
   private Behavior<Command> onAppendEnded(AppendEnded ended) {
     AppendResult result = ended.result();
     if (result.error() == ErrorCode.FENCED_LEADER_EPOCH
-        && result.currentLeaderEpoch() > epochs.current()
+        && result.currentLeaderEpoch() > ended.leaderEpoch()
         && epochs.follow(result.currentLeaderEpoch())) {
       // This broker now leads in the next epoch; nothing was stored.
       appends.retry(ended.batch());
+      settle();
       return onAppendNext();
     }
     AppendOutcome outcome = AppendOutcome.of(result.error());
@@ -606,7 +610,9 @@ final class PartitionCoordinator<
           leadership.id().topicPartition(),
           epochs.current(),
           result.error());
-      return Behaviors.stopped();
+      appends.answered(ended.batch(), result.error());
+      // The next load must not miss a marker that is still on its way to the log.
+      return appends.awaitsLog() ? end() : Behaviors.stopped();
     }
     if (outcome != AppendOutcome.COMMITTED) {
       logger.warn(

@@ -12,6 +12,7 @@ import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -239,6 +240,52 @@ class AppendQueueTest {
     assertThat(next().markerVersion()).isEqualTo((short) 2);
     settle(ErrorCode.NONE);
     assertThat(next().markerVersion()).isZero();
+  }
+
+  @Test
+  void aWriteBehindManyMarkersWaitsForFewTripsToTheLog() {
+    for (int producer = 0; producer < 1_000; producer++) {
+      queue.offer(marker(producer));
+    }
+    queue.offer(write("a", 1, 10));
+
+    List<Long> producers = new ArrayList<>();
+    int trips = 0;
+    for (; queue.hasNext(); trips++) {
+      List<Batch> sent = new ArrayList<>();
+      while (queue.hasNext()) {
+        sent.add(next());
+      }
+      for (Batch batch : sent) {
+        producers.add(header(batch).producerId());
+        queue.answered(batch, ErrorCode.NONE);
+        assertThat(queue.settle()).isNotNull();
+      }
+    }
+
+    assertThat(trips).isEqualTo(1_000 / AppendQueue.IN_FLIGHT_MAX + 1);
+    assertThat(producers.subList(0, 1_000)).isSorted();
+    assertThat(entityIds(last)).containsExactly("a");
+  }
+
+  @Test
+  void markersAndWritesWaitUntilTheLogHasStoredEachOther() {
+    queue.offer(transactional("a", 1, 7));
+    queue.offer(marker(7));
+    queue.offer(transactional("a", 2, 7));
+
+    for (int i = 0; i < 2; i++) {
+      Batch batch = next();
+      assertThat(queue.hasNext()).isFalse();
+      queue.stored(batch);
+    }
+
+    assertThat(entityIds(next())).containsExactly("a");
+  }
+
+  private static Marker marker(long producerId) {
+    return new Marker(
+        new TransactionEnd(producerId, (short) 0, 3, true, (short) 0), new CompletableFuture<>());
   }
 
   private Batch next() {

@@ -442,6 +442,52 @@ class CoordinatorRuntimeTest {
     assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("5");
   }
 
+  @Test
+  void markersOnTheirWayToTheLogDoNotStopTheCoordinatorInANewLeaderEpoch() {
+    serve(1);
+    broker.tell(ENTITY, Action.ADD_IN_TRANSACTION, 5).await();
+    List<CompletableFuture<ErrorCode>> ends = endInBusyLog(7, 8, 9);
+
+    broker.lead(0, 2);
+    partition.catchUp();
+
+    assertThat(ends)
+        .extracting(CompletableFuture::join)
+        .containsExactly(
+            ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.NONE);
+    assertThat(answer()).isEqualTo("0");
+    assertThat(endOfTransaction()).isEqualTo(ErrorCode.NONE);
+    assertThat(answer()).isEqualTo("5");
+    assertThat(broker.leaderEpochs).containsOnly(1);
+  }
+
+  @Test
+  void theNextCoordinatorLoadsTheMarkersThatWereOnTheirWayToTheLog() {
+    serve(1);
+    broker.tell(ENTITY, Action.ADD_IN_TRANSACTION, 5).await();
+    List<CompletableFuture<ErrorCode>> ends = endInBusyLog(6, 7);
+
+    partition.refuseWith(ErrorCode.KAFKA_STORAGE_ERROR);
+    partition.takeOne();
+    partition.refuseWith(ErrorCode.NONE);
+    Patience.await("the coordinator is stopping", () -> !answer().equals("0"));
+    assertThat(ends.get(1)).as("it awaits the log").isNotDone();
+    partition.catchUp();
+
+    assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("5");
+  }
+
+  private List<CompletableFuture<ErrorCode>> endInBusyLog(int... producers) {
+    partition.beBusy();
+    List<CompletableFuture<ErrorCode>> ends =
+        IntStream.of(producers)
+            .mapToObj(producer -> new TransactionEnd(producer, (short) 0, 1, true, (short) 0))
+            .map(end -> broker.runtime.endTransaction(0, end).toCompletableFuture())
+            .toList();
+    Patience.await("all are sent", () -> partition.queuedAppends() == producers.length);
+    return ends;
+  }
+
   private ErrorCode endOfTransaction() {
     return broker
         .runtime

@@ -45,6 +45,9 @@ final class FakePartition implements Partition {
   private final List<Runnable> waiters = new ArrayList<>();
   private final Deque<Unanswered> unanswered = new ArrayDeque<>();
 
+  private final Deque<Runnable> mailbox = new ArrayDeque<>();
+
+  private boolean isBusy;
   private Role role = Role.OFFLINE;
   private int leaderEpoch = -1;
   private long epochStart;
@@ -107,6 +110,28 @@ final class FakePartition implements Partition {
   /** From now on appends are stored and not acknowledged. */
   synchronized void hold() {
     held = true;
+  }
+
+  /** From now on appends wait before they are checked and stored. */
+  synchronized void beBusy() {
+    isBusy = true;
+  }
+
+  synchronized int queuedAppends() {
+    return mailbox.size();
+  }
+
+  /** Handles the oldest append that waits. */
+  synchronized void takeOne() {
+    mailbox.remove().run();
+  }
+
+  /** Handles the appends that wait, and further ones at once. */
+  synchronized void catchUp() {
+    isBusy = false;
+    while (!mailbox.isEmpty()) {
+      takeOne();
+    }
   }
 
   /** Commits all that is stored. */
@@ -208,6 +233,14 @@ final class FakePartition implements Partition {
 
   @Override
   public synchronized void append(AppendRequest request, Consumer<AppendResult> listener) {
+    if (isBusy) {
+      mailbox.add(() -> appendNow(request, listener));
+    } else {
+      appendNow(request, listener);
+    }
+  }
+
+  private void appendNow(AppendRequest request, Consumer<AppendResult> listener) {
     lastAccount = request.account();
     lastTimeoutMs = request.timeoutMs();
     if (role != Role.LEADER) {

@@ -155,6 +155,7 @@ public final class SimulatedLeadership<
             batch.account(),
             Requester.COORDINATOR),
         error -> mailbox.execute(() -> answered(batch, error)));
+    appendNext();
   }
 
   private void stored(Batch batch) {

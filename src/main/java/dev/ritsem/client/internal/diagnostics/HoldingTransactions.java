@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.DescribeProducersOptions;
 import org.apache.kafka.clients.admin.DescribeProducersResult.PartitionProducerState;
@@ -30,7 +31,7 @@ final class HoldingTransactions {
   /** Partitions of one reading: a transaction holds many of them, and a few name it. */
   private static final int PARTITIONS_MAX = 50;
 
-  /** No further partition of a leader is read after this time. */
+  /** No further partition or transaction of a broker is read after this time. */
   private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private final ClusterReader reader;
@@ -95,25 +96,32 @@ final class HoldingTransactions {
   /** One partition at a time, because a response has all of its producers. */
   private CompletionStage<Map<TopicPartition, ProducerState>> producers(
       int leader, List<TopicPartition> partitions) {
+    return oneByOne(
+        partitions,
+        partition ->
+            reader
+                .askOne(
+                    leader,
+                    List.of(partition),
+                    new DescribeProducersHandler(new DescribeProducersOptions(), ClusterReader.LOG))
+                .thenApply(HoldingTransactions::first));
+  }
+
+  /** Reads each key after the one before, for a limited time, and merges the results. */
+  private <T, K, V> CompletionStage<Map<K, V>> oneByOne(
+      List<T> keys, Function<T, CompletionStage<Map<K, V>>> read) {
     long begin = clock.nanoTime();
-    CompletionStage<Map<TopicPartition, ProducerState>> all =
-        CompletableFuture.completedFuture(new HashMap<>());
-    for (TopicPartition partition : partitions) {
+    Map<K, V> found = new HashMap<>();
+    CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+    for (T key : keys) {
       all =
           all.thenCompose(
-              found ->
+              before ->
                   clock.nanoTime() - begin > READING_NANOS_MAX
-                      ? CompletableFuture.completedFuture(found)
-                      : reader
-                          .askOne(
-                              leader,
-                              List.of(partition),
-                              new DescribeProducersHandler(
-                                  new DescribeProducersOptions(), ClusterReader.LOG))
-                          .thenAccept(producers -> found.putAll(first(producers)))
-                          .thenApply(added -> found));
+                      ? CompletableFuture.completedFuture(null)
+                      : read.apply(key).thenAccept(found::putAll));
     }
-    return all;
+    return all.thenApply(done -> found);
   }
 
   private static Map<TopicPartition, ProducerState> first(
@@ -149,13 +157,18 @@ final class HoldingTransactions {
                 new ListTransactionsOptions().filterProducerIds(producers), ClusterReader.LOG))
         .thenCompose(
             listed ->
-                reader.askOne(
-                    broker,
-                    listed.values().stream()
-                        .flatMap(Collection::stream)
-                        .map(one -> CoordinatorKey.byTransactionalId(one.transactionalId()))
-                        .toList(),
-                    new DescribeTransactionsHandler(ClusterReader.LOG)))
+                oneByOne(
+                    listed.values().stream().flatMap(Collection::stream).toList(),
+                    one -> describe(broker, one.transactionalId())));
+  }
+
+  /** One transaction at a time, because a response has all of its partitions. */
+  private CompletionStage<Map<Long, Transaction>> describe(int broker, String transactionalId) {
+    return reader
+        .askOne(
+            broker,
+            List.of(CoordinatorKey.byTransactionalId(transactionalId)),
+            new DescribeTransactionsHandler(ClusterReader.LOG))
         .thenApply(
             described -> {
               Map<Long, Transaction> open = new HashMap<>();

@@ -291,7 +291,7 @@ class GroupReaderTest {
     return new GroupReader(cluster, clock, partitionsMax).read(STATE, ends).toCompletableFuture();
   }
 
-  private static Topic topic(String name, int partitions) {
+  static Topic topic(String name, int partitions) {
     return new Topic(
         name,
         new Uuid(1, partitions),

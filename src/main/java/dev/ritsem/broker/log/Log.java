@@ -232,6 +232,7 @@ public final class Log implements Checkpointed {
   public void reconfigure(LogConfig changed) {
     boolean losesCopies = changed.tieredEpoch() > config.tieredEpoch();
     config = changed;
+    producers.expiresAfter(changed.producerIdExpirationMs());
     source.remote().inEpoch(changed.tieredEpoch());
     if ((changed.deletesRemote() || losesCopies) && !closed) {
       // Settings from before the topic was tiered must not hide its remote records.

@@ -157,14 +157,20 @@ final class RemoteReader {
    * @param segment has the record before the offset
    */
   CompletableFuture<List<ProducerState>> producersBefore(
-      Supplier<RemoteSegments> segments, RemoteLogSegmentMetadata segment, long offset) {
+      Supplier<RemoteSegments> segments,
+      RemoteLogSegmentMetadata segment,
+      long offset,
+      long expirationMs) {
     CompletableFuture<List<ProducerState>> producers = new CompletableFuture<>();
     return download(
             segment,
             new Wanted(id(segment), Wanted.PRODUCERS),
             () ->
                 producers.complete(
-                    services.indexes().replayOf(segments.get()).producersBefore(segment, offset)))
+                    services
+                        .indexes()
+                        .replayOf(segments.get())
+                        .producersBefore(segment, offset, expirationMs)))
         .thenCompose(
             done ->
                 producers.isDone()

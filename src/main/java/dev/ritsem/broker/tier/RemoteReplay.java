@@ -54,9 +54,11 @@ final class RemoteReplay {
   }
 
   /** The state of the producers before an offset, in a segment or at its end. */
-  List<ProducerState> producersBefore(RemoteLogSegmentMetadata segment, long offset)
+  List<ProducerState> producersBefore(
+      RemoteLogSegmentMetadata segment, long offset, long expirationMs)
       throws IOException, RemoteStorageException {
     ProducerStates producers = noProducers(segment);
+    producers.expiresAfter(expirationMs);
     if (offset <= segment.endOffset() || !restore(segment, producers)) {
       List<AbortedTransaction> unused = replayUpTo(segment, offset, producers);
     }

@@ -307,12 +307,12 @@ final class TieredLog implements RemoteLog {
   }
 
   @Override
-  public CompletionStage<List<ProducerState>> producersBefore(long offset) {
+  public CompletionStage<List<ProducerState>> producersBefore(long offset, long expirationMs) {
     RemoteSegments known = segments;
     RemoteLogSegmentMetadata segment = known == null ? null : known.find(offset - 1).orElse(null);
     return known == null || segment == null
         ? CompletableFuture.failedFuture(notKnown())
-        : reader.producersBefore(this::loaded, segment, offset);
+        : reader.producersBefore(this::loaded, segment, offset, expirationMs);
   }
 
   private static WireException notKnown() {

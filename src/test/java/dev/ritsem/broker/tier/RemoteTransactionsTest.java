@@ -12,6 +12,7 @@ import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.producer.ProducerState;
+import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.replication.PartitionRead;
 import dev.ritsem.broker.replication.Role;
@@ -194,10 +195,10 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
           remote.segments().get(0), IndexType.PRODUCER_SNAPSHOT.name(), bytes -> new byte[3]);
     }
 
-    assertThat(log.view().remote().producersBefore(1).toCompletableFuture().join())
+    assertThat(log.view().remote().producersBefore(1, Long.MAX_VALUE).toCompletableFuture().join())
         .singleElement()
         .matches(ProducerState::hasOpenTransaction);
-    assertThat(log.view().remote().producersBefore(2).toCompletableFuture().join())
+    assertThat(log.view().remote().producersBefore(2, Long.MAX_VALUE).toCompletableFuture().join())
         .singleElement()
         .matches(producer -> !producer.hasOpenTransaction());
     log.abandon();
@@ -317,6 +318,32 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
       taken.add(one);
     }
     taken.forEach(cache::free);
+  }
+
+  @Test
+  void aMarkerInAnObjectDoesNotReviveAProducerAfterAShortExpiration(@TempDir Path directory)
+      throws Exception {
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    long writtenMs = clock.nowMs();
+    log.appendAsLeader(TestBatches.idempotent(PRODUCER, 0, 0, writtenMs, 1), 0);
+    clock.advanceMs(10);
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, clock.nowMs()), 0);
+    log.roll();
+    append(log, 1, 0);
+    work(lead(log, 1));
+    remote.damageFile(
+        remote.segments().get(0), IndexType.PRODUCER_SNAPSHOT.name(), bytes -> new byte[3]);
+
+    ProducerStates restored = new ProducerStates(ID.topicPartition());
+    log.view()
+        .remote()
+        .producersBefore(2, 10)
+        .toCompletableFuture()
+        .join()
+        .forEach(restored::restore);
+
+    assertThat(restored.listing()).singleElement().matches(one -> one.lastTimestamp() == writtenMs);
+    log.abandon();
   }
 
   private Log withAbortedTransaction(Path directory) {

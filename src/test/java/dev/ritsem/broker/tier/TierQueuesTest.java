@@ -303,7 +303,7 @@ class TierQueuesTest extends TieredPartitionInMemory {
     WeakReference<?> before = new WeakReference<>(tiered.loaded());
     var search = tiered.firstAtOrAfter(1, new OffsetRange(0, 1), 60_000);
     var download = tiered.fetch(0, 1_000, true);
-    var producers = tiered.producersBefore(1);
+    var producers = tiered.producersBefore(1, Long.MAX_VALUE);
 
     tiered.changed(remote.segments(), log.view());
 

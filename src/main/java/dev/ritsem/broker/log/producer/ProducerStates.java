@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The idempotent producers of a partition, and its undecided transactions: what a leader may append
- * and how far readers of committed data may read. It is a function of the batches in the log, so
- * followers and recovery come to the same state by the same {@link #update}.
+ * and how far readers of committed data may read. It is a function of the batches in the log and of
+ * the {@linkplain #expiresAfter expiration}, so followers and recovery come to the same state by
+ * the same {@link #update}.
  *
  * <p>Check first, append, then update: a refused or failed append leaves no trace here. Only the
  * log's writer touches this.
@@ -94,11 +95,19 @@ public final class ProducerStates {
 
   private boolean hasDeletedRecords;
 
+  /** The shortest time after which a producer can expire, early or not. */
+  private long idleMs = CROWDED_EXPIRATION_MS;
+
   public ProducerStates(TopicPartition partition) {
     this.partition = partition;
   }
 
   private record Ended(long firstOffset, long lastOffset) {}
+
+  /** Sets {@code producer.id.expiration.ms}, which {@linkplain #endIdle markers} depend on. */
+  public void expiresAfter(long expirationMs) {
+    idleMs = Math.min(expirationMs, CROWDED_EXPIRATION_MS);
+  }
 
   public boolean isEmpty() {
     return producers.isEmpty();
@@ -370,7 +379,7 @@ public final class ProducerStates {
       ProducerState state, RecordBatch batch, EndTransactionMarker marker) {
     long firstOffset = state.transactionFirstOffset();
     boolean wasOpen = state.hasOpenTransaction();
-    if (!wasOpen && batch.maxTimestamp() - state.lastTimestamp() >= CROWDED_EXPIRATION_MS) {
+    if (!wasOpen && batch.maxTimestamp() - state.lastTimestamp() >= idleMs) {
       endIdle(state, batch, marker);
       return null;
     }

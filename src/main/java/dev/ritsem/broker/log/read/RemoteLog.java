@@ -97,9 +97,10 @@ public interface RemoteLog {
   /**
    * Computes the state of the producers before an offset from the remote snapshots and records.
    *
+   * @param expirationMs the value of {@code producer.id.expiration.ms}
    * @return fails if the record before the offset is not known, or if the storage fails
    */
-  default CompletionStage<List<ProducerState>> producersBefore(long offset) {
+  default CompletionStage<List<ProducerState>> producersBefore(long offset, long expirationMs) {
     return CompletableFuture.failedFuture(UnknownRemoteLog.notAvailable());
   }
 

@@ -110,6 +110,7 @@ public final class ProducerReplay {
    */
   public long upTo(long logEndOffset, NavigableSet<Long> stored) throws IOException {
     endOffset = logEndOffset;
+    producers.expiresAfter(config.producerIdExpirationMs());
     long from = restoreNewest(stored.headSet(Math.min(logEndOffset, indexTransactionsFrom), true));
     if (from < logEndOffset) {
       replay(from);

@@ -159,7 +159,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
     LogView view = log.view();
     long offset = view.localLogStartOffset();
     return view.remote()
-        .producersBefore(offset)
+        .producersBefore(offset, log.config().producerIdExpirationMs())
         .thenCompose(
             producers -> replica.repair(new LogRepair.FirstSnapshot(log, offset, producers)))
         .exceptionally(

@@ -6,13 +6,20 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.TestBatches;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.log.producer.ProducerStates;
+import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.ControlRecordType;
+import dev.ritsem.wire.record.ValidatedBatches;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replay meets all that a segment has ever had, which the running log never held at once. */
 class LongReplayTest extends LogFixture {
+  private static final int MINUTE_MS = 60_000;
   private static final int HOUR_MS = 3_600_000;
 
   private void reopenWithOneSegment() {
@@ -53,6 +60,55 @@ class LongReplayTest extends LogFixture {
     assertThat(replayed.lastStableOffset(0, 5_001)).isLessThanOrEqualTo(5_000);
     replayed.highWatermarkMoved(19_001);
     assertThat(replayed.lastStableOffset(0, 19_001)).isEqualTo(19_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(shorts = {0, 1})
+  void markersDoNotReviveProducersAfterAShortExpiration(short markerEpoch) {
+    config = LogConfig.defaults().withProducerIdExpirationMs(MINUTE_MS);
+    closeAndReopen();
+    for (int id = 0; id < 1_500; id++) {
+      log.appendAsLeader(TestBatches.idempotent(id, 0, 0, clock.nowMs(), 1), 0);
+    }
+    clock.advanceMs(MINUTE_MS);
+    assertThat(log.producers().expire(/* isCrowded= */ false)).isEqualTo(1_500);
+    for (int id = 0; id < 1_500; id++) {
+      abort(id, markerEpoch);
+    }
+    assertThat(log.producers().listing()).hasSize(1_000);
+
+    killAndReopen();
+
+    assertThat(log.producers().listing().size()).isLessThanOrEqualTo(1_000);
+  }
+
+  @Test
+  void theRunningLogAndAReplayAgreeAfterTheExpirationIsShortened() throws IOException {
+    reopenWithOneSegment();
+    config = config.withProducerIdExpirationMs(MINUTE_MS);
+    log.reconfigure(config);
+    ValidatedBatches idle = TestBatches.idempotent(1, 0, 0, clock.nowMs(), 1);
+    log.appendAsLeader(idle, 0);
+    clock.advanceMs(1);
+    log.appendAsLeader(TestBatches.idempotent(2, 0, 0, clock.nowMs(), 1), 0);
+    clock.advanceMs(MINUTE_MS - 1);
+
+    abort(1, (short) 0);
+    abort(2, (short) 0);
+
+    assertThat(replay().listing()).hasSameElementsAs(log.producers().listing());
+    assertThat(log.appendAsLeader(idle, 0).duplicate()).isTrue();
+    log.producers().expire(/* isCrowded= */ false);
+    assertThat(log.producers().listing())
+        .extracting(ProducerListing::producerId)
+        .containsExactly(2L);
+  }
+
+  private void abort(long producerId, short epoch) {
+    long nowMs = clock.nowMs();
+    ByteBuffer marker =
+        BatchBuilder.endTransaction(ControlRecordType.ABORT, 1, producerId, epoch, nowMs);
+    log.appendAsLeader(TestBatches.validated(marker, nowMs), 0);
   }
 
   private ProducerStates replay() throws IOException {

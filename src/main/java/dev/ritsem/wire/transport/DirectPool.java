@@ -1,9 +1,20 @@
 package dev.ritsem.wire.transport;
 
+import dev.ritsem.base.limit.OperationLimit;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.util.concurrent.FastThreadLocal;
 
-/** The pool of direct memory for sockets, and what a buffer takes of it. */
-public final class DirectPool {
+/**
+ * The pool of direct memory for sockets, and what a buffer takes of it.
+ *
+ * <p>One small buffer keeps its whole chunk in use, and no client is charged for the rest of that
+ * chunk. So the pool has a limit. While it is full, each new buffer is allocated by itself, which
+ * is slower but takes no more than its capacity.
+ */
+public final class DirectPool extends PooledByteBufAllocator {
   private static final int PAGE_BYTES = 8_192;
 
   /** Chunks of 4 MB: requests of up to 1 MB, which clients usually keep to, come out of them. */
@@ -20,11 +31,61 @@ public final class DirectPool {
   /** Buffers of one size that a loop keeps at hand. */
   private static final int CACHED_BUFFERS = 128;
 
-  private DirectPool() {}
+  /** Each loop has chunks of its own, and needs some however small the heap is. */
+  private static final int CHUNKS_PER_LOOP_MIN = 3;
+
+  /** Counting the chunks takes locks, so a thread does it only after allocating so much. */
+  private static final int UNCHECKED_BYTES = CHUNK_BYTES / 2;
+
+  /** What one thread knows about the pool. */
+  private static final class PoolCheck {
+    private boolean isFull;
+    private long bytesSince = UNCHECKED_BYTES;
+  }
+
+  private final long limitBytes;
+
+  private final FastThreadLocal<PoolCheck> checks =
+      new FastThreadLocal<>() {
+        @Override
+        protected PoolCheck initialValue() {
+          return new PoolCheck();
+        }
+      };
+
+  DirectPool(int loops, long limitBytes) {
+    super(true, 0, loops, PAGE_BYTES, CHUNK_ORDER, CACHED_BUFFERS, CACHED_BUFFERS, false);
+    this.limitBytes = limitBytes;
+  }
 
   static PooledByteBufAllocator create(int loops) {
-    return new PooledByteBufAllocator(
-        true, 0, loops, PAGE_BYTES, CHUNK_ORDER, CACHED_BUFFERS, CACHED_BUFFERS, false);
+    long least = (long) loops * CHUNKS_PER_LOOP_MIN * CHUNK_BYTES;
+    return new DirectPool(loops, Math.max(least, OperationLimit.POOLED_BUFFERS.bytes()));
+  }
+
+  @Override
+  protected ByteBuf newDirectBuffer(int capacity, int capacityMax) {
+    PoolCheck check = checks.get();
+    if (check.bytesSince >= UNCHECKED_BYTES) {
+      check.bytesSince = 0;
+      check.isFull = chunkBytes() >= limitBytes;
+      if (check.isFull) {
+        // Cached buffers keep chunks in use too, and only pooled allocations would evict them.
+        trimCurrentThreadCache();
+      }
+    }
+    check.bytesSince += capacity;
+    return check.isFull
+        ? UnpooledByteBufAllocator.DEFAULT.directBuffer(capacity, capacityMax)
+        : super.newDirectBuffer(capacity, capacityMax);
+  }
+
+  private long chunkBytes() {
+    long chunks = 0;
+    for (PoolArenaMetric arena : metric().directArenas()) {
+      chunks += arena.numActiveChunks();
+    }
+    return chunks * CHUNK_BYTES;
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.http;
 
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
@@ -46,10 +47,10 @@ final class OpenConnections {
     }
   }
 
-  /** The user for whom a connection counts, or its address before a login. */
+  /** The user for whom a connection counts, or {@link LongRounds#BEFORE_LOGIN}. */
   static String ownerOf(Channel channel) {
     String user = channel.attr(USER).get();
-    return user == null ? addressOf(channel) : user;
+    return user == null ? LongRounds.BEFORE_LOGIN : user;
   }
 
   private static SharedBudget<String>.Claim claim(

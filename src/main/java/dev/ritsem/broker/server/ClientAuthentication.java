@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * with principal and quotas.
  */
 final class ClientAuthentication {
-  /** No mechanism needs half as many. Their work is not counted against any user. */
+  /** No mechanism needs half as many. */
   static final int FRAMES_MAX = 16;
 
   /** Null until it is known. Other threads read it to describe the connection. */

@@ -8,6 +8,7 @@ import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.wire.routing.PayerTag;
+import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -72,8 +73,8 @@ final class ConnectionTurns {
     round.run(() -> payer, work);
   }
 
-  void takeFrameInTurn(String account, Runnable work) {
-    requestTurn = runInTurn(culprits, account, work);
+  void takeFrameInTurn(String account, ClientNetwork network, Runnable work) {
+    requestTurn = runInTurn(round.place(account, network), work);
   }
 
   /**
@@ -163,7 +164,10 @@ final class ConnectionTurns {
   }
 
   private FairExecutor.Place runInTurn(SlowClients among, String account, Runnable work) {
-    FairExecutor.Place place = among.place(loop, account);
+    return runInTurn(among.place(loop, account), work);
+  }
+
+  private FairExecutor.Place runInTurn(FairExecutor.Place place, Runnable work) {
     Callbacks.onComplete(
         CompletableFuture.runAsync(work, place),
         (done, fault) -> {

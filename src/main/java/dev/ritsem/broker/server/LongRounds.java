@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,6 +15,11 @@ import java.util.function.Supplier;
  * next requests and TLS reads take turns. Thread-safe.
  */
 public final class LongRounds {
+  /**
+   * The one account of all connections that have not logged in: a client can have many addresses.
+   */
+  public static final String BEFORE_LOGIN = "";
+
   /** So much work is not attributed, which spares most requests the effort. */
   private static final long UNWATCHED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -27,6 +33,10 @@ public final class LongRounds {
   public final class Round {
     private final ScheduledExecutorService loop;
     private final Map<String, Long> nanosByAccount = new HashMap<>();
+
+    /** Divides the turns of {@link #BEFORE_LOGIN} among the addresses. */
+    private final FairExecutor addresses;
+
     private long nanos;
 
     /** Of all rounds so far. */
@@ -34,6 +44,19 @@ public final class LongRounds {
 
     private Round(ScheduledExecutorService loop) {
       this.loop = loop;
+      this.addresses =
+          FairExecutor.inOrder(turn -> culprits.place(loop, BEFORE_LOGIN).execute(turn), 1);
+    }
+
+    /**
+     * A place for one turn of a culprit.
+     *
+     * @param address of the client, compared by {@code equals}
+     */
+    FairExecutor.Place place(String account, Object address) {
+      return account.equals(BEFORE_LOGIN)
+          ? addresses.place(address)
+          : culprits.place(loop, account);
     }
 
     /**

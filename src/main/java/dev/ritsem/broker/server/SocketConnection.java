@@ -82,7 +82,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private final RetainedBuffers buffers;
   private final List<Runnable> closeListeners = new ArrayList<>(2);
   private final List<Runnable> nextRequestListeners = new ArrayList<>(1);
-  private volatile String account = "";
+  private volatile String account = LongRounds.BEFORE_LOGIN;
   private Software software = Software.UNKNOWN;
   private final ConnectionUsage usage = new ConnectionUsage();
 
@@ -203,10 +203,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   TlsTurns newTlsTurns() {
     return new TlsTurns(
         parts.rounds(),
-        () ->
-            upgraded || turns.isOfNode()
-                ? Optional.empty()
-                : Optional.of(account.isEmpty() ? network.toString() : account));
+        () -> upgraded || turns.isOfNode() ? Optional.empty() : Optional.of(account));
   }
 
   private SharedBudget<String>.Claim claim(
@@ -430,12 +427,10 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         return;
       }
     }
-    if (authentication.isPending()) {
-      decode(holder, start, length);
-    } else if (turns.delaysFrameOf(account)) {
+    if (turns.delaysFrameOf(account)) {
       undecoded = holder.retainedSlice(start, length);
       memory.reserve(DirectPool.bytesTaken(length));
-      turns.takeFrameInTurn(account, this::decodeInTurn);
+      turns.takeFrameInTurn(account, network, this::decodeInTurn);
       // Stops reading at once. The end of the stream would discard what has arrived before it.
       connection.resumeReading();
     } else {

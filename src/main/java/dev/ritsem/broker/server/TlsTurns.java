@@ -1,10 +1,12 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.wire.transport.ClientNetwork;
 import dev.ritsem.wire.transport.TimedReads;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -29,7 +31,8 @@ public final class TlsTurns extends ChannelDuplexHandler {
   private boolean isAsked;
 
   /**
-   * @param account the user, or the address before a login; empty if the connection never waits
+   * @param account the user, or {@link LongRounds#BEFORE_LOGIN}; empty if the connection never
+   *     waits
    */
   public TlsTurns(LongRounds rounds, Supplier<Optional<String>> account) {
     this.rounds = rounds;
@@ -53,7 +56,8 @@ public final class TlsTurns extends ChannelDuplexHandler {
 
   private void awaitTurn(ChannelHandlerContext context, String culprit) {
     Channel channel = context.channel();
-    place = rounds.culprits().place(channel.eventLoop(), culprit);
+    InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
+    place = rounds.of(channel.eventLoop()).place(culprit, ClientNetwork.of(client.getAddress()));
     // The connection may have moved to another loop by then.
     place.execute(() -> channel.eventLoop().execute(() -> takeTurn(context)));
     if (channel.config().isAutoRead()) {

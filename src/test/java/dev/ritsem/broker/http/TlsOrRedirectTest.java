@@ -37,7 +37,7 @@ class TlsOrRedirectTest {
   private final LongRounds rounds = new LongRounds(clock);
 
   @Test
-  void slowReadsCountForTheAddress(@TempDir Path directory) throws Exception {
+  void slowReadsCountForAllClientsBeforeALogin(@TempDir Path directory) throws Exception {
     TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
     EmbeddedChannel server = accepted(certificate);
     server
@@ -58,8 +58,7 @@ class TlsOrRedirectTest {
       deliver(server, client);
     }
 
-    assertThat(rounds.culprits().contain(InetAddress.getLoopbackAddress().getHostAddress()))
-        .isTrue();
+    assertThat(rounds.culprits().contain(LongRounds.BEFORE_LOGIN)).isTrue();
     client.finishAndReleaseAll();
     server.finishAndReleaseAll();
   }

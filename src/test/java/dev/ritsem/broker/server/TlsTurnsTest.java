@@ -50,6 +50,8 @@ class TlsTurnsTest {
   private final AtomicInteger reads = new AtomicInteger();
   private final AtomicLong longestRoundMs = new AtomicLong();
 
+  private String account = USER;
+
   @AfterEach
   void stop() throws Exception {
     for (Socket client : clients) {
@@ -67,6 +69,39 @@ class TlsTurnsTest {
 
     assertThat(longestRoundMs.get()).isLessThan(1_000);
     assertThat(reads.get()).as("a waiting socket is not read").isLessThanOrEqualTo(2 * CONNECTIONS);
+  }
+
+  @Test
+  void slowReadsBeforeALoginTakeTurns() throws Exception {
+    account = LongRounds.BEFORE_LOGIN;
+    connect(1, true);
+
+    sendOnAll(SENT_BYTES);
+
+    assertThat(longestRoundMs.get()).isLessThan(1_000);
+  }
+
+  @Test
+  void addressesShareOneTurnBeforeALoginAndAlternateInIt() throws Exception {
+    List<String> order = new ArrayList<>();
+    loop.submit(
+            () -> {
+              for (String name : List.of("1", "1", "1", "2", "3", USER, USER)) {
+                boolean isUser = name.equals(USER);
+                rounds
+                    .of(loop)
+                    .place(isUser ? USER : LongRounds.BEFORE_LOGIN, name)
+                    .execute(
+                        () -> {
+                          order.add(name);
+                          received.release();
+                        });
+              }
+            })
+        .get();
+    received.acquire(7);
+
+    assertThat(order).containsExactly("1", USER, "2", USER, "3", "1", "1");
   }
 
   @Test
@@ -116,7 +151,8 @@ class TlsTurnsTest {
                     channel
                         .pipeline()
                         .addLast(
-                            new TlsTurns(rounds, () -> Optional.of(USER)), new SlowTls(msPerByte));
+                            new TlsTurns(rounds, () -> Optional.of(account)),
+                            new SlowTls(msPerByte));
                   }
                 })
             .bind(InetAddress.getLoopbackAddress(), 0)

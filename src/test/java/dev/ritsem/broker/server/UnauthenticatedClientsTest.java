@@ -15,9 +15,11 @@ import dev.ritsem.broker.server.handler.access.SaslHandshakeHandler;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.protocol.RequestEncoder;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.transport.EventLoops;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -71,11 +74,19 @@ class UnauthenticatedClientsTest {
   /** Checks passwords. */
   private Executor checks = Runnable::run;
 
+  /** Runs while an ApiVersions request is handled. */
+  private Runnable onApiVersions = () -> {};
+
   private SocketServer server() {
     return Objects.requireNonNull(started);
   }
 
   private void start(Clock clock) throws IOException {
+    start(clock, MEMORY_BYTES, MEMORY_BYTES / 2);
+  }
+
+  private void start(Clock clock, int requestBudgetBytes, int memoryBudgetBytes)
+      throws IOException {
     Settings settings =
         NodeSettings.of(
             Map.of(
@@ -91,10 +102,10 @@ class UnauthenticatedClientsTest {
                 "connections.max.idle.ms",
                 "-1",
                 "queued.max.request.bytes",
-                String.valueOf(MEMORY_BYTES)));
+                String.valueOf(requestBudgetBytes)));
     SocketServer server =
         new SocketServer(
-            SocketServerSettings.of(settings), loops, new MemoryBudget(MEMORY_BYTES / 2), clock);
+            SocketServerSettings.of(settings), loops, new MemoryBudget(memoryBudgetBytes), clock);
     started = server;
     server.secure(
         settings,
@@ -110,7 +121,10 @@ class UnauthenticatedClientsTest {
                 ApiKeys.API_VERSIONS,
                 HeldHandler.<ApiVersionsRequestData>answering(
                     ApiKeys.API_VERSIONS,
-                    (request, reply) -> reply.send(new ApiVersionsResponseData())),
+                    (request, reply) -> {
+                      onApiVersions.run();
+                      reply.send(new ApiVersionsResponseData());
+                    }),
                 ApiKeys.METADATA,
                 HeldHandler.<MetadataRequestData>answering(
                     ApiKeys.METADATA, (request, reply) -> reply.send(new MetadataResponseData())),
@@ -489,6 +503,36 @@ class UnauthenticatedClientsTest {
     first.awaitClose();
     assertServed(other);
     assertServed(login("bob"));
+  }
+
+  @Test
+  void slowRequestsBeforeTheLoginLetTheLoopGoRound() throws Exception {
+    ManualClock clock = new ManualClock(0);
+    CompletableFuture<Long> firstRoundMs = new CompletableFuture<>();
+    onApiVersions =
+        () -> {
+          EventLoop loop =
+              loops.executors().stream().filter(EventLoop::inEventLoop).findAny().orElseThrow();
+          var unused =
+              loop.schedule(() -> firstRoundMs.complete(clock.nowMs()), 0, TimeUnit.NANOSECONDS);
+          clock.advanceMs(200);
+        };
+    start(clock);
+    RawClient anonymous = connect();
+    ByteBuffer all = ByteBuffer.allocate(1_000);
+    for (int i = 0; i < ClientAuthentication.FRAMES_MAX; i++) {
+      all.put(
+          RequestEncoder.encode(
+              ApiKeys.API_VERSIONS, (short) 0, i, null, new ApiVersionsRequestData()));
+    }
+
+    anonymous.sendBytes(all.flip());
+
+    for (int i = 0; i < ClientAuthentication.FRAMES_MAX; i++) {
+      assertThat(anonymous.receive(ApiKeys.API_VERSIONS, 0).correlationId()).isEqualTo(i);
+    }
+    assertThat(firstRoundMs.join()).isLessThan(1_000);
+    assertServed(login("alice"));
   }
 
   @Test

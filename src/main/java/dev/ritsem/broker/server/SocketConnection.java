@@ -493,7 +493,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     pending.add(answer, lastExchangeNanos);
     // The frame did not count while it was decoded, so others may have grown meanwhile.
-    if (memory.crowdsOutOthers(0, settings.requestBytesMax())) {
+    if (memory.crowdsOutOthers(0)) {
       evict(ConnectionMemory.CROWDS_OUT_OTHERS);
       answer.sendNothing();
       return;

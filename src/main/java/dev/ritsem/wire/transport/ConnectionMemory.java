@@ -279,8 +279,8 @@ public final class ConnectionMemory {
   }
 
   /** Whether the owner's requests, with so many more bytes, would leave too little for others. */
-  public boolean crowdsOutOthers(long more, int frameBytesMax) {
-    return waits && !anonymous && share.crowdsOutOthers(more, frameBytesMax);
+  public boolean crowdsOutOthers(long more) {
+    return waits && !anonymous && share.crowdsOutOthers(more);
   }
 
   boolean mayRead(Paused connection, boolean midFrame) {

@@ -288,7 +288,7 @@ public final class FrameAssembler {
   }
 
   private void checkRoom(int more) {
-    if (memory.crowdsOutOthers(more, frameBytesMax)) {
+    if (memory.crowdsOutOthers(more)) {
       throw new FrameLengthException(ConnectionMemory.CROWDS_OUT_OTHERS);
     }
   }

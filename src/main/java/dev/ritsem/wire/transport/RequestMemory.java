@@ -41,8 +41,8 @@ public final class RequestMemory {
   /** Complete requests beyond this part of the memory are awaited by a share that is too large. */
   private static final int PART_WORTH_WAITING = 16;
 
-  /** What an owner may have besides a frame of the largest size, however small the memory is. */
-  private static final long BESIDES_FRAME_BYTES = 8 << 20;
+  /** What an owner may have however small the memory is, so that ordinary frames always pass. */
+  private static final long SHARE_BYTES_MIN = 8 << 20;
 
   private final long limitBytes;
   private final AtomicLong reservedBytes = new AtomicLong();
@@ -99,9 +99,9 @@ public final class RequestMemory {
     }
 
     /** Whether the share, with so many more bytes, would leave too little for other owners. */
-    boolean crowdsOutOthers(long more, int frameBytesMax) {
+    boolean crowdsOutOthers(long more) {
       return reservedBytes.get() + more
-          > Math.max(limitBytes - limitBytes / PART_OF_OTHERS, frameBytesMax + BESIDES_FRAME_BYTES);
+          > Math.max(limitBytes - limitBytes / PART_OF_OTHERS, SHARE_BYTES_MIN);
     }
 
     private boolean mayFinish(Paused connection) {

@@ -506,6 +506,23 @@ class UnauthenticatedClientsTest {
   }
 
   @Test
+  void oneHugeRequestCannotFillASmallRequestBudget() throws Exception {
+    start(new ManualClock(0), 16 << 20, 128 << 20);
+    RawClient other = login("bob");
+    RawClient greedy = login("alice");
+
+    try {
+      greedy.sendBytes(part(20 << 20, 17 << 20));
+    } catch (IOException e) {
+      // The node may close the connection before all is sent.
+    }
+
+    await("it is closed", () -> server().counters().connectionsClosedFaulty() == 1);
+    assertServed(other);
+    assertServed(login("alice"));
+  }
+
+  @Test
   void slowRequestsBeforeTheLoginLetTheLoopGoRound() throws Exception {
     ManualClock clock = new ManualClock(0);
     CompletableFuture<Long> firstRoundMs = new CompletableFuture<>();

@@ -71,7 +71,7 @@ class FrameConnectionTest {
   void aHugeFrameBeyondItsShareNeedsRoomInTheMemoryBudget() {
     for (int budgetMb : new int[] {8, 64}) {
       EmbeddedChannel channel =
-          accepted(new RequestMemory(2 << 20), new SharedBudget<>(budgetMb << 20));
+          accepted(new RequestMemory(40 << 20), new SharedBudget<>(budgetMb << 20));
 
       channel.writeInbound(Unpooled.buffer().writeInt(32 << 20).writeZero(31 << 20));
 

@@ -192,7 +192,16 @@ public final class FairExecutor {
       public long recentNanos() {
         return FairExecutor.this.recentNanosOf(owner);
       }
+
+      @Override
+      public String topic() {
+        return topicOfOwner(owner);
+      }
     };
+  }
+
+  private static String topicOfOwner(Object owner) {
+    return owner instanceof TopicOwner topic ? topic.name() : "";
   }
 
   /**
@@ -254,7 +263,7 @@ public final class FairExecutor {
       place.task = task;
       place.number = ++entered;
       waiting.computeIfAbsent(place.owner, owner -> new TreeSet<>(order)).add(place);
-      turns.add(place.owner, recentNanosOf(place.owner));
+      turns.add(place.owner, topicOfOwner(place.owner), recentNanosOf(place.owner));
       if (running >= parallelismMax.getAsInt()) {
         deferred++;
         if (!claimSpare()) {
@@ -371,7 +380,7 @@ public final class FairExecutor {
     places.remove(place);
     if (!places.isEmpty()) {
       waiting.put(owner, places);
-      turns.add(owner, recentNanosOf(owner));
+      turns.add(owner, topicOfOwner(owner), recentNanosOf(owner));
     }
     Runnable task = place.task;
     place.used = true;

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,50 @@ public final class PrefixTurns<T> {
     T item = leaf.items.remove();
     root = afterTurn(top);
     return item;
+  }
+
+  /** The item whose turn it is among those that are ready; null if there is none. */
+  @Nullable T first(Predicate<T> isReady) {
+    return root == null ? null : first(root, isReady);
+  }
+
+  private @Nullable T first(Branch branch, Predicate<T> isReady) {
+    for (T item : branch.items) {
+      if (isReady.test(item)) {
+        return item;
+      }
+    }
+    for (Branch below : branch.branches.values()) {
+      T item = first(below, isReady);
+      if (item != null) {
+        return item;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Removes an item that waits under this name.
+   *
+   * @param hadTurn if not, the other items of its prefixes keep their places
+   */
+  void remove(String name, T item, boolean hadTurn) {
+    root = without(Objects.requireNonNull(root), name + END, item, hadTurn);
+  }
+
+  private @Nullable Branch without(Branch branch, String name, T item, boolean hadTurn) {
+    if (branch.branches.isEmpty()) {
+      branch.items.remove(item);
+      return branch.items.isEmpty() ? null : branch;
+    }
+    char key = name.charAt(branch.prefix.length());
+    Branch left =
+        branch.branches.computeIfPresent(key, (same, below) -> without(below, name, item, hadTurn));
+    if (hadTurn && left != null) {
+      branch.branches.remove(key);
+      branch.branches.put(key, left);
+    }
+    return branch.branches.size() == 1 ? branch.next() : branch;
   }
 
   /**

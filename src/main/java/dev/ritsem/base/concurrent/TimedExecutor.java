@@ -10,7 +10,15 @@ public interface TimedExecutor extends Executor {
   /** How long the slowest task took, where a task counts less with each later one. */
   long recentNanos();
 
-  /** The same for any executor. */
+  /** The name of the owner if it is a {@link TopicOwner}, otherwise empty. */
+  String topic();
+
+  /** The {@link #topic} of any executor. */
+  static String topicOf(Executor executor) {
+    return executor instanceof TimedExecutor timed ? timed.topic() : "";
+  }
+
+  /** The {@link #recentNanos} of any executor. */
   static long recentNanosOf(Executor executor) {
     return executor instanceof TimedExecutor timed ? timed.recentNanos() : UNKNOWN_NANOS;
   }

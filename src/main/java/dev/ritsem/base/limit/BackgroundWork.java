@@ -95,6 +95,13 @@ public final class BackgroundWork<K> {
       }
     }
 
+    private void queueUp(Turn turn) {
+      order.add(
+          turn.owner,
+          TimedExecutor.topicOf(turn.executor),
+          TimedExecutor.recentNanosOf(turn.executor));
+    }
+
     private void withdraw(Turn turn) {
       Queue<Turn> turns = waiting.get(turn.owner);
       if (turns != null && turns.remove(turn) && turns.isEmpty()) {
@@ -109,7 +116,7 @@ public final class BackgroundWork<K> {
       if (turns.isEmpty()) {
         waiting.remove(owner);
       } else {
-        order.add(owner, TimedExecutor.recentNanosOf(turns.element().executor));
+        queueUp(turns.element());
       }
       count(owner, turn.bytes);
       return turn;
@@ -180,7 +187,8 @@ public final class BackgroundWork<K> {
    * Runs a step on the executor when it is its turn, and holds memory until its result is complete.
    * The caller must bound the steps that wait.
    *
-   * @param executor if it is a {@link TimedExecutor}, an owner with cheap steps goes first
+   * @param executor if it is a {@link TimedExecutor}, an owner with cheap steps goes first, and
+   *     topics share turns by prefix
    * @return the result; cancelling it removes a step that still waits
    */
   public <T> CompletableFuture<T> run(
@@ -201,7 +209,7 @@ public final class BackgroundWork<K> {
         });
     synchronized (this) {
       turn.lane.waiting.computeIfAbsent(owner, first -> new ArrayDeque<>()).add(turn);
-      turn.lane.order.add(owner, TimedExecutor.recentNanosOf(executor));
+      turn.lane.queueUp(turn);
     }
     admit();
     return result;

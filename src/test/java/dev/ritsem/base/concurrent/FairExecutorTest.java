@@ -163,6 +163,19 @@ class FairExecutorTest {
   }
 
   @Test
+  void aNewTopicPassesManyOfAnotherPrefix() {
+    for (int i = 0; i < 100; i++) {
+      timed.of(new TopicOwner("mallory." + i)).execute(() -> done.add("slow"));
+    }
+    for (int i = 0; i < 2; i++) {
+      timed.of(new TopicOwner("alice.orders")).execute(() -> done.add("new"));
+    }
+    runAll();
+
+    assertThat(done).hasSize(102).startsWith("slow", "new", "slow", "new");
+  }
+
+  @Test
   void theOwnerThatRanLongestAgoIsForgotten() {
     becomeKnown("cheap", 1);
     for (int i = 0; i < 10_000; i++) {

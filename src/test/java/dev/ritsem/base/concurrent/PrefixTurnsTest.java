@@ -48,6 +48,26 @@ class PrefixTurnsTest {
   }
 
   @Test
+  void itemsThatAreNotReadyKeepTheirPlaces() {
+    add("a1", "a2", "a3", "b1", "b2", "c");
+
+    assertThat(turns.first(item -> false)).isNull();
+    assertThat(turns.first(item -> !item.startsWith("a"))).isEqualTo("b1");
+    turns.remove("b1", "b1", /* hadTurn= */ true);
+
+    assertThat(removeAll()).containsExactly("a1", "c", "b2", "a2", "a3");
+  }
+
+  @Test
+  void anItemThatLeavesCostsItsPrefixNoTurn() {
+    add("a1", "a2", "b");
+
+    turns.remove("a1", "a1", /* hadTurn= */ false);
+
+    assertThat(removeAll()).containsExactly("a2", "b");
+  }
+
+  @Test
   void theItemsOfATopicStayInOrder() {
     List.of("1", "2", "3").forEach(item -> turns.add("topic", item));
 

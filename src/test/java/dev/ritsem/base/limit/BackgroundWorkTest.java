@@ -3,6 +3,7 @@ package dev.ritsem.base.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.TopicOwner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +71,20 @@ class BackgroundWorkTest {
     begun.get(0).end().complete(null);
     begun.get(1).end().complete(null);
     assertThat(begun).extracting(Begun::owner).hasSize(7).endsWith("cheap", "cheap", "cheap");
+  }
+
+  @Test
+  void aNewTopicPassesManyOfAnotherPrefix() {
+    FairExecutor readers = FairExecutor.cheapFirst(Runnable::run, 1, () -> 0);
+    for (int i = 0; i < 100; i++) {
+      ask("slow " + i, 3, 1, readers.of(new TopicOwner("mallory." + i)));
+    }
+    ask("new", 3, 1, readers.of(new TopicOwner("alice.orders")));
+
+    begun.get(0).end().complete(null);
+    begun.get(1).end().complete(null);
+
+    assertThat(begun).extracting(Begun::owner).hasSize(6).endsWith("new");
   }
 
   @Test

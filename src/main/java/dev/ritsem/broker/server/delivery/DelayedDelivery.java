@@ -7,6 +7,7 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.TopicOwner;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
@@ -63,7 +64,7 @@ public final class DelayedDelivery {
   /**
    * @param groups finds group coordinators
    * @param scheduler runs a task after some ms on a thread that may block
-   * @param readers run what reads files; topics take turns
+   * @param readers run what reads files; the prefixes of topic names take turns
    */
   public DelayedDelivery(
       Replicas replicas,
@@ -196,7 +197,7 @@ public final class DelayedDelivery {
     for (int n = target.id().partition(); n < delayed.partitions().size(); n += step) {
       Key key = new Key(delayed.id(), n, leaderEpoch);
       if (!running.containsKey(key)) {
-        Executor blocking = readers.of(delayed.id());
+        Executor blocking = readers.of(new TopicOwner(delayed.name()));
         DelayTopic source = new DelayTopic(delayed, n, images, brokers, groups, blocking);
         DelayedPartition partition =
             new DelayedPartition(source, target, leaderEpoch, memory, clock, blocking);

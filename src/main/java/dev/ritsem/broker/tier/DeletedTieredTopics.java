@@ -81,7 +81,8 @@ final class DeletedTieredTopics {
   }
 
   /**
-   * @param threads for searches and deletions
+   * @param threads for searches and deletions; each page of segments is a task, so that partitions
+   *     take turns
    * @param waitMs time for the leaders of a deleted topic, which usually delete its segments
    */
   DeletedTieredTopics(
@@ -113,9 +114,8 @@ final class DeletedTieredTopics {
     Set<TopicIdPartition> led = new HashSet<>();
     for (Partition partition : replicas) {
       PartitionView view = partition.view();
-      LogView log = view.log();
       if (view.role() == Role.LEADER
-          && log != null
+          && view.log() != null
           && partition.id().topic().equals(SystemTopics.REMOTE_LOG_METADATA)) {
         led.add(partition.id());
         Search search = searches.get(partition.id());
@@ -125,7 +125,7 @@ final class DeletedTieredTopics {
         } else if (deleted) {
           search.alsoAt(later());
         }
-        runIfDue(partition, log, search);
+        runIfDue(partition, search);
       }
     }
     searches.keySet().retainAll(led);
@@ -148,20 +148,23 @@ final class DeletedTieredTopics {
                 topic -> TopicImage.isTiered(topic) && !TopicImage.isTiered(now.find(topic.id())));
   }
 
-  private void runIfDue(Partition partition, LogView log, Search search) {
+  private void runIfDue(Partition partition, Search search) {
     if (!search.busy && search.nextNanos - clock.nanoTime() <= 0) {
       search.busy = true;
       long now = clock.nanoTime();
       search.nextNanos = search.lastDueNanos - now > 0 ? later() : now + AGAIN_NANOS;
-      threads.execute(() -> run(partition.id().partition(), log, search));
+      threads.execute(() -> run(partition, search, 0));
     }
   }
 
   // A plugin may throw anything; the next attempt follows.
-  private void run(int partition, LogView log, Search search) {
+  private void run(Partition partition, Search search, long offset) {
+    boolean goesOn = false;
     try {
-      if (!deleteLeft(partition, log)) {
-        search.nextNanos = later();
+      long next = deletePage(partition, search, offset);
+      if (next < Long.MAX_VALUE) {
+        threads.execute(() -> run(partition, search, next));
+        goesOn = true;
       }
     } catch (InterruptedException | RuntimeException | IOException | RemoteStorageException e) {
       logger.warn(
@@ -170,28 +173,33 @@ final class DeletedTieredTopics {
           e);
       search.nextNanos = later();
     } finally {
-      search.busy = false;
+      if (!goesOn) {
+        search.busy = false;
+      }
     }
   }
 
-  /** Returns false if there is more to delete later. */
-  private boolean deleteLeft(int partition, LogView log)
+  /** Returns where the search goes on, like {@link LeftSegments.Page#next}. */
+  private long deletePage(Partition partition, Search search, long offset)
       throws RemoteStorageException, IOException, InterruptedException {
-    TopicsImage image = TopicsImage.of(images.current());
-    boolean complete = true;
-    long offset = log.logStartOffset();
-    while (offset < log.highWatermark()) {
-      LeftSegments.Page page =
-          LeftSegments.in(
-              log,
-              partition,
-              owner -> !TopicImage.isTiered(image.find(WireIds.topicId(owner.topicId()))),
-              offset,
-              OperationLimit.LEFT_SEGMENTS.bytes() / RemoteLog.SEGMENT_HEAP_BYTES);
-      complete &= delete(page.segments(), image);
-      offset = page.next();
+    PartitionView view = partition.view();
+    LogView log = view.log();
+    if (log == null || view.role() != Role.LEADER || view.leaderEpoch() != search.leaderEpoch) {
+      search.nextNanos = later();
+      return Long.MAX_VALUE;
     }
-    return complete;
+    TopicsImage image = TopicsImage.of(images.current());
+    LeftSegments.Page page =
+        LeftSegments.in(
+            log,
+            partition.id().partition(),
+            owner -> !TopicImage.isTiered(image.find(WireIds.topicId(owner.topicId()))),
+            Math.max(offset, log.logStartOffset()),
+            OperationLimit.LEFT_SEGMENTS.bytes() / RemoteLog.SEGMENT_HEAP_BYTES);
+    if (!delete(page.segments(), image)) {
+      search.nextNanos = later();
+    }
+    return page.next();
   }
 
   /** Returns false if some must be deleted later. */

@@ -33,6 +33,7 @@ final class TierThreads {
   private final Pool searches;
   private final Pool scrubber;
   private final Pool deletionChecks;
+  private final Pool sweeper;
   private final List<Pool> all;
   private final Supplier<Settings> settings;
 
@@ -74,8 +75,13 @@ final class TierThreads {
     // threads.
     this.deletionChecks =
         new Pool("tier-deletion-check", UNLIMITED, now -> now.get(TierSettings.COPIER_THREADS));
+    // One task for each partition of the metadata topic. No client waits for it, and a single
+    // thread
+    // holds only one page of segments.
+    this.sweeper = new Pool("tier-sweeper", UNLIMITED, now -> 1);
     this.all =
-        List.of(copiers, expirations, followers, readers, searches, scrubber, deletionChecks);
+        List.of(
+            copiers, expirations, followers, readers, searches, scrubber, deletionChecks, sweeper);
     adapt();
   }
 
@@ -166,6 +172,10 @@ final class TierThreads {
 
   Pool deletionChecks() {
     return deletionChecks;
+  }
+
+  Pool sweeper() {
+    return sweeper;
   }
 
   /** Follows changed settings. */

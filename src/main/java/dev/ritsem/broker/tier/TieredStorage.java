@@ -168,7 +168,7 @@ public final class TieredStorage {
             parts.images(),
             parts.controller(),
             transfer,
-            threads.expirations(),
+            threads.sweeper(),
             parts.sources().clock(),
             () -> DELETED_AFTER_INTERVALS * setting(TierSettings.TASK_INTERVAL_MS),
             threads.waits());

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -22,10 +24,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
@@ -44,6 +48,7 @@ class DeletedTieredTopicsTest {
   private final StorageCalls calls = new StorageCalls(timer);
   private final RemoteCopies remote = new RemoteCopies();
   private final List<TopicId> asked = new ArrayList<>();
+  private Executor threads = Runnable::run;
   private final DeletedTieredTopics topics =
       new DeletedTieredTopics(
           new ImagePublisher(),
@@ -62,10 +67,14 @@ class DeletedTieredTopicsTest {
               128,
               new TierMetrics(),
               BlockingWaits.BLOCKING),
-          Runnable::run,
+          this::execute,
           clock,
           () -> WAIT_MS,
           BlockingWaits.BLOCKING);
+
+  private void execute(Runnable task) {
+    threads.execute(task);
+  }
 
   @AfterEach
   void stop() {
@@ -118,6 +127,37 @@ class DeletedTieredTopicsTest {
     clock.advanceMs(WAIT_MS);
     topics.check(replicas);
     assertThat(asked).as("the last deletion has its own search").hasSize(2);
+    log.abandon();
+  }
+
+  @Test
+  void aLongSearchLeavesTheThreadAfterEachPage(@TempDir Path directory) {
+    long page = OperationLimit.LEFT_SEGMENTS.bytes() / RemoteLog.SEGMENT_HEAP_BYTES;
+    List<RemoteLogMetadata> records = new ArrayList<>();
+    for (int i = 0; i < page; i++) {
+      records.add(segment(TIERED, i));
+    }
+    TopicId last = new TopicId(1, 2);
+    records.add(segment(last, 0));
+    Log log = MetadataLog.with(directory, clock, records);
+    List<LeaderOfLog> replicas = List.of(new LeaderOfLog(log));
+    List<Runnable> tasks = new ArrayList<>();
+    threads = tasks::add;
+    topics.check(replicas);
+    clock.advanceMs(WAIT_MS);
+    topics.check(replicas);
+
+    tasks.remove(0).run();
+    assertThat(asked).containsExactly(TIERED);
+    clock.advanceMs(Duration.ofDays(1).toMillis());
+    topics.check(replicas);
+    assertThat(tasks).as("no second search begins meanwhile").hasSize(1);
+
+    tasks.remove(0).run();
+    assertThat(asked).containsExactly(TIERED, last);
+    assertThat(tasks).isEmpty();
+    topics.check(replicas);
+    assertThat(tasks).as("the next search").hasSize(1);
     log.abandon();
   }
 

@@ -17,6 +17,7 @@ import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.tier.config.TierSettings;
+import dev.ritsem.broker.tier.metadata.MetadataLog;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.Seeds;
 import java.lang.ref.WeakReference;
@@ -80,18 +81,19 @@ class TierQueuesTest extends TieredPartitionInMemory {
 
   private TieredStorage storageWith(RemoteLogMetadataManager metadata) {
     return TieredStorageOnExecutors.of(
-        new TieredStorage.Parts(
-            new BrokerId(1),
-            answering(Replicas.class, replicas),
-            new ImagePublisher(),
-            answering(Controller.class, List.of()),
-            deletingSlowly(),
-            metadata,
-            () -> settings,
-            ClockAndRandomness.of(clock, Seeds.random(2))),
-        byHand,
-        tasks::add,
-        BlockingWaits.BLOCKING);
+        parts(metadata, List.of()), byHand, tasks::add, BlockingWaits.BLOCKING);
+  }
+
+  private TieredStorage.Parts parts(RemoteLogMetadataManager metadata, Object controllerAnswer) {
+    return new TieredStorage.Parts(
+        new BrokerId(1),
+        answering(Replicas.class, replicas),
+        new ImagePublisher(),
+        answering(Controller.class, controllerAnswer),
+        deletingSlowly(),
+        metadata,
+        () -> settings,
+        ClockAndRandomness.of(clock, Seeds.random(2)));
   }
 
   private RemoteStorageManager deletingSlowly() {
@@ -278,6 +280,32 @@ class TierQueuesTest extends TieredPartitionInMemory {
     tasks.remove(0).run();
 
     assertThat(victim.chargedSegments).isLessThan(segments);
+  }
+
+  @Test
+  void aSweepTakesNoExpirationThread() {
+    uploaded("orders");
+    Log metadata = MetadataLog.with(directory.resolve("metadata"), clock, remote.records());
+    logs.add(metadata);
+    replicas.set(0, new LeaderOfLog(metadata));
+    checks.clear();
+    settings = NodeSettings.of(Map.of(TierSettings.EXPIRATION_THREADS.name(), "1"));
+    CompletableFuture<List<TopicId>> tiered = new CompletableFuture<>();
+    TierThreads threads =
+        new TierThreads(() -> settings, byHand, pool -> pool, BlockingWaits.BLOCKING);
+    TieredStorage onThreads = new TieredStorage(parts(remote.metadata, tiered), threads, 64 << 20);
+    try {
+      onThreads.start();
+      check();
+      clock.advanceMs(TimeUnit.HOURS.toMillis(1));
+      check();
+
+      assertThat(CompletableFuture.runAsync(() -> {}, threads.expirations()))
+          .succeedsWithin(10, TimeUnit.SECONDS);
+    } finally {
+      tiered.complete(List.of());
+      onThreads.close();
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -58,8 +59,13 @@ final class BoundedReader implements Readable {
   private static final int VARINT_BYTES_MAX = 5;
   private static final int VARLONG_BYTES_MAX = 10;
 
-  /** Messages of this version are not checked for colliding keys. */
-  private static final short TRUSTED = -1;
+  /** Who has chosen the keys of a message. */
+  private enum Source {
+    CLIENT,
+    CLIENT_THROUGH_BROKER,
+    /** Its keys may collide. */
+    BROKER
+  }
 
   private static final StackWalker CALLERS =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -67,10 +73,18 @@ final class BoundedReader implements Readable {
   private final ByteBuffer buffer;
   private final ReadingTime time;
   private final short version;
-  private final boolean isOfClient;
+  private final Source source;
   private final LongPredicate memory;
   private int fields;
   private boolean keepsUnknownTags;
+
+  /** The class of the whole message, as long as it can have a {@link LargeKeyedArray}. */
+  private @Nullable Class<?> topLevel;
+
+  /** The position of the elements of an array that is presented as empty, and their size. */
+  private int hiddenAt = -1;
+
+  private int hiddenBytes;
 
   /** The number read last, which may be the length of an array. */
   private int lastNumber;
@@ -87,16 +101,12 @@ final class BoundedReader implements Readable {
    * @param memory reserves bytes, or refuses the message
    */
   BoundedReader(ByteBuffer buffer, Clock clock, short version, LongPredicate memory) {
-    this(buffer, new ReadingTime(clock), version, /* isOfClient= */ true, memory);
+    this(buffer, new ReadingTime(clock), version, Source.CLIENT, memory);
   }
 
   private BoundedReader(
-      ByteBuffer buffer,
-      ReadingTime time,
-      short version,
-      boolean isOfClient,
-      LongPredicate memory) {
-    this.isOfClient = isOfClient;
+      ByteBuffer buffer, ReadingTime time, short version, Source source, LongPredicate memory) {
+    this.source = source;
     this.memory = memory;
     this.buffer = buffer;
     this.time = time;
@@ -104,14 +114,44 @@ final class BoundedReader implements Readable {
   }
 
   /** For a message of a broker. */
-  static BoundedReader trusting(ByteBuffer buffer, Clock clock) {
-    return checkingKeys(buffer, clock, TRUSTED);
+  static BoundedReader trusting(ByteBuffer buffer, Clock clock, short version) {
+    return new BoundedReader(buffer, new ReadingTime(clock), version, Source.BROKER, bytes -> true);
   }
 
   /** For a message of a broker with keys that clients have chosen. */
   static BoundedReader checkingKeys(ByteBuffer buffer, Clock clock, short version) {
     return new BoundedReader(
-        buffer, new ReadingTime(clock), version, /* isOfClient= */ false, bytes -> true);
+        buffer, new ReadingTime(clock), version, Source.CLIENT_THROUGH_BROKER, bytes -> true);
+  }
+
+  /** Reads the body of a request or response. */
+  void read(ApiMessage body) {
+    int start = buffer.position();
+    topLevel = body.getClass();
+    try {
+      body.read(this, version);
+    } catch (LargeKeyedArray array) {
+      int elementsAt = buffer.position();
+      topLevel = null;
+      hiddenAt = elementsAt;
+      hiddenBytes = array.bytes();
+      buffer.position(start);
+      body.read(this, version);
+      int end = buffer.position();
+      buffer.position(elementsAt);
+      array.fill(body, this, version);
+      buffer.position(end);
+    }
+  }
+
+  /** Skips the hidden array, if the number read last is its length. */
+  private boolean skipsHiddenArray() {
+    if (buffer.position() != hiddenAt) {
+      return false;
+    }
+    buffer.position(hiddenAt + hiddenBytes);
+    lastNumber = 0;
+    return true;
   }
 
   @Override
@@ -130,7 +170,7 @@ final class BoundedReader implements Readable {
   public int readInt() {
     countField();
     lastNumber = buffer.getInt();
-    return lastNumber;
+    return skipsHiddenArray() ? 0 : lastNumber;
   }
 
   @Override
@@ -178,7 +218,7 @@ final class BoundedReader implements Readable {
       if (next >= 0) {
         // The lengths of arrays are one larger, because 0 means null.
         lastNumber = value - 1;
-        return value;
+        return skipsHiddenArray() ? 1 : value;
       }
     }
     throw malformed("a varint has more than " + VARINT_BYTES_MAX + " bytes");
@@ -227,7 +267,7 @@ final class BoundedReader implements Readable {
   public @Nullable List<RawTaggedField> readUnknownTaggedField(
       @Nullable List<RawTaggedField> known, int tag, int size) {
     checkLength(size);
-    if (!isOfClient || keepsUnknownTags) {
+    if (source != Source.CLIENT || keepsUnknownTags) {
       reserve(ELEMENT_BYTES);
       List<RawTaggedField> fields = known == null ? new ArrayList<>() : known;
       fields.add(new RawTaggedField(tag, readArray(size)));
@@ -244,28 +284,41 @@ final class BoundedReader implements Readable {
       reserve((long) lastNumber * ELEMENT_BYTES);
       countRepeatedName(lastNumber);
     }
-    if (version != TRUSTED
-        && lastNumber >= KeyCollisions.ELEMENTS_MIN
+    if (lastNumber >= KeyCollisions.ELEMENTS_MIN
         && lastNumber <= Math.min(FIELDS_MAX, buffer.remaining())) {
-      Class<?> message = CALLERS.getCallerClass();
-      if (AssignmentOrder.matters(message, lastNumber)) {
-        AssignmentOrder.sort(buffer, lastNumber, version, lookAhead());
-      }
-      if (KeyCollisions.areIn(message, lastNumber, version, this::lookAhead)) {
-        throw isOfClient
-            ? malformed("the keys of " + lastNumber + " elements collide")
-            : new PolicyViolationException(
-                "The response has %s names whose hash codes are too close together to read it in time. Ask for fewer topics"
-                    .formatted(lastNumber));
-      }
-      // A check that has run out of time has found nothing.
-      checkTime();
+      checkArray(CALLERS.getCallerClass(), lastNumber);
     }
     return buffer.remaining();
   }
 
+  private void checkArray(Class<?> message, int count) {
+    boolean isTrusted = source == Source.BROKER;
+    if (message == topLevel && count > KeyCollisions.FIRST_CAPACITY_MAX) {
+      LargeKeyedArray array =
+          LargeKeyedArray.find(message, count, version, isTrusted, this::lookAhead);
+      if (array != null) {
+        throw array;
+      }
+    }
+    if (isTrusted) {
+      return;
+    }
+    if (AssignmentOrder.matters(message, count)) {
+      AssignmentOrder.sort(buffer, count, version, lookAhead());
+    }
+    if (KeyCollisions.areIn(message, count, version, this::lookAhead)) {
+      throw source == Source.CLIENT
+          ? malformed("the keys of " + count + " elements collide")
+          : new PolicyViolationException(
+              "The response has %s names whose hash codes are too close together to read it in time. Ask for fewer topics"
+                  .formatted(count));
+    }
+    // A check that has run out of time has found nothing.
+    checkTime();
+  }
+
   private void countRepeatedName(int elements) {
-    if (isOfClient && fields == longNameField + 1) {
+    if (source == Source.CLIENT && fields == longNameField + 1) {
       repeatedNameBytes += (long) longNameBytes * elements;
       if (repeatedNameBytes > REPEATED_NAME_BYTES_MAX) {
         throw malformed("its names are too long for so many entries");
@@ -275,13 +328,13 @@ final class BoundedReader implements Readable {
 
   @Override
   public Readable slice() {
-    return new BoundedReader(buffer.slice(), time, version, isOfClient, memory);
+    return new BoundedReader(buffer.slice(), time, version, source, memory);
   }
 
   /** Readers of the next elements, which are dropped one by one: the largest one is charged. */
   private Supplier<BoundedReader> lookAhead() {
     LargestElement largest = new LargestElement();
-    BoundedReader reader = new BoundedReader(buffer.slice(), time, version, isOfClient, largest);
+    BoundedReader reader = new BoundedReader(buffer.slice(), time, version, source, largest);
     return () -> {
       largest.current = 0;
       return reader;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Readable;
@@ -23,7 +24,7 @@ public final class KeyCollisions {
   static final int ELEMENTS_MIN = 500;
 
   /** The generated classes make a collection for at most so many elements, and let it grow. */
-  private static final int FIRST_CAPACITY_MAX = 1_000;
+  static final int FIRST_CAPACITY_MAX = 1_000;
 
   /** Steps of growing that are allowed, some 0.2 s. */
   private static final long STEPS_MAX = 300_000_000L;
@@ -37,24 +38,37 @@ public final class KeyCollisions {
   /** A request has room for few collections that use up such a share of the distance. */
   private static final int SHARES_MAX = 100;
 
-  /** The elements of a message's keyed collections. */
-  private static final ClassValue<List<Constructor<?>>> KEYED =
+  /** Keys are spread if they are at most so far from their hashes on average. */
+  private static final long SPREAD_DISTANCE_MAX = 32;
+
+  /** Capacities that are tried, between the number of elements and twice as many. */
+  private static final int CAPACITIES_TRIED = 16;
+
+  /** A keyed collection of a message. */
+  record KeyedField(Method getter, Constructor<?> element) {}
+
+  private static final ClassValue<List<KeyedField>> KEYED =
       new ClassValue<>() {
         @Override
-        protected List<Constructor<?>> computeValue(Class<?> message) {
-          List<Constructor<?>> elements = new ArrayList<>();
+        protected List<KeyedField> computeValue(Class<?> message) {
+          List<KeyedField> fields = new ArrayList<>();
           for (Method getter : message.getMethods()) {
             Class<?> type = getter.getReturnType();
             if (ImplicitLinkedHashMultiCollection.class.isAssignableFrom(type)
                 && type.getGenericSuperclass() instanceof ParameterizedType collection) {
-              elements.add(constructor((Class<?>) collection.getActualTypeArguments()[0]));
+              Class<?> element = (Class<?>) collection.getActualTypeArguments()[0];
+              fields.add(new KeyedField(getter, constructor(element)));
             }
           }
-          return elements;
+          return fields;
         }
       };
 
   private KeyCollisions() {}
+
+  static List<KeyedField> fieldsOf(Class<?> message) {
+    return KEYED.get(message);
+  }
 
   private static Constructor<?> constructor(Class<?> element) {
     try {
@@ -73,8 +87,8 @@ public final class KeyCollisions {
    */
   static boolean areIn(
       Class<?> message, int count, short version, Supplier<Supplier<BoundedReader>> elements) {
-    for (Constructor<?> element : KEYED.get(message)) {
-      int[] hashes = readHashes(element, version, elements.get(), count);
+    for (KeyedField field : fieldsOf(message)) {
+      int[] hashes = readHashes(field.element(), version, elements.get(), count);
       if (hashes.length >= firstCapacity(count) && isSlow(hashes)) {
         return true;
       }
@@ -83,7 +97,7 @@ public final class KeyCollisions {
   }
 
   /** The hashes up to the first invalid element: the collection grows before that is reached. */
-  private static int[] readHashes(
+  static int[] readHashes(
       Constructor<?> element, short version, Supplier<BoundedReader> from, int count) {
     int[] hashes = new int[count];
     for (int i = 0; i < count; i++) {
@@ -99,6 +113,18 @@ public final class KeyCollisions {
   /** The capacity with which the collection of a request with so many elements begins. */
   public static int firstCapacity(int elements) {
     return Math.min(elements, FIRST_CAPACITY_MAX);
+  }
+
+  /**
+   * A capacity with which a collection does not grow and these hashes hardly collide. Ordinary
+   * names have different hashes, which meet only in tables of certain sizes.
+   */
+  public static OptionalInt spreadingCapacity(int[] hashes) {
+    long distanceMax = SPREAD_DISTANCE_MAX * hashes.length;
+    return IntStream.range(0, CAPACITIES_TRIED)
+        .map(i -> hashes.length + 1 + (i * (hashes.length / CAPACITIES_TRIED)))
+        .filter(capacity -> place(hashes, new BitSet(), new int[slots(capacity)], distanceMax))
+        .findFirst();
   }
 
   /**

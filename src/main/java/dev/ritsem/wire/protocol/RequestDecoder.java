@@ -122,7 +122,7 @@ public final class RequestDecoder {
       reader.keepUnknownTags();
     }
     ApiMessage body = EmptyRequests.of(api);
-    body.read(reader, version);
+    reader.read(body);
     return new RequestFrame(api, version, correlationId, clientId, body, false);
   }
 

@@ -51,7 +51,7 @@ public final class ResponseDecoder {
    * @throws MalformedRequestException if the bytes are no such response
    */
   public static Decoded decode(ApiKeys api, short version, ByteBuffer frame) {
-    return read(api, version, frame, BoundedReader.trusting(frame, UNTIMED));
+    return read(api, version, frame, BoundedReader.trusting(frame, UNTIMED, version));
   }
 
   /**
@@ -70,7 +70,11 @@ public final class ResponseDecoder {
         RequestDecoder.skipTags(reader);
       }
       ApiMessage body = api.messageType.newResponse();
-      body.read(reader, answersInVersionZero(api, frame) ? 0 : version);
+      if (answersInVersionZero(api, frame)) {
+        body.read(reader, (short) 0);
+      } else {
+        reader.read(body);
+      }
       return new Decoded(correlationId, body);
     } catch (MalformedRequestException | PolicyViolationException e) {
       throw e;

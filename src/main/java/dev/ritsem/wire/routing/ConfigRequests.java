@@ -58,6 +58,8 @@ public final class ConfigRequests {
   public static IncrementalAlterConfigsRequestData alter(
       Map<ConfigResource, ? extends Collection<AlterConfigOp>> changes) {
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+    // Growing is slow for thousands of similar names.
+    request.resources().clear(changes.size() + 1);
     changes.forEach(
         (resource, operations) -> {
           requireFew(operations.size());

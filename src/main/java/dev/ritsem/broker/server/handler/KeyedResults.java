@@ -21,10 +21,15 @@ public final class KeyedResults {
 
   /**
    * An empty collection for one result per element of a request's keyed collection, with the same
-   * keys in the same order. It grows as that one did, which the decoder has checked.
+   * keys in the same order. It has a size at which they are spread, or else grows as that one did,
+   * which the decoder has checked.
    */
   public static <C> C like(Collection<?> requested, IntFunction<C> collection) {
-    return collection.apply(KeyCollisions.firstCapacity(requested.size()));
+    int first = KeyCollisions.firstCapacity(requested.size());
+    return collection.apply(
+        first == requested.size()
+            ? first
+            : KeyCollisions.spreadingCapacity(hashes(requested)).orElse(first));
   }
 
   /**
@@ -41,9 +46,9 @@ public final class KeyedResults {
   /** The same for one of several collections in a response, such as the partitions of a topic. */
   public static <E, C extends Collection<E>> C of(
       List<E> results, int collections, IntFunction<C> collection) {
-    int capacity = capacity(results.size());
-    if (KeyCollisions.areSlowToAdd(
-        results.stream().mapToInt(Object::hashCode).toArray(), capacity, collections)) {
+    int[] hashes = hashes(results);
+    int capacity = KeyCollisions.spreadingCapacity(hashes).orElse(capacity(results.size()));
+    if (KeyCollisions.areSlowToAdd(hashes, capacity, collections)) {
       throw new MalformedRequestException(
           MalformedRequestException.Reason.MALFORMED,
           "too many names and ids in the request have the same hash");
@@ -51,5 +56,9 @@ public final class KeyedResults {
     C all = collection.apply(capacity);
     all.addAll(results);
     return all;
+  }
+
+  private static int[] hashes(Collection<?> elements) {
+    return elements.stream().mapToInt(Object::hashCode).toArray();
   }
 }

@@ -145,7 +145,8 @@ public final class LogDirectoryReader {
   CompletionStage<LogDirectories> read(ClusterState state, @Nullable Collection<Topic> topics) {
     DescribableLogDirTopicCollection wanted = null;
     if (topics != null) {
-      wanted = new DescribableLogDirTopicCollection();
+      // Growing is slow for thousands of similar names.
+      wanted = new DescribableLogDirTopicCollection(topics.size() + 1);
       for (Topic topic : topics) {
         wanted.add(
             new DescribableLogDirTopic()

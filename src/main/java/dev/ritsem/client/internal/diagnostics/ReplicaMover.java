@@ -191,7 +191,8 @@ public final class ReplicaMover {
       ElectionType type, @Nullable Collection<TopicPartition> partitions) {
     TopicPartitionsCollection wanted = null;
     if (partitions != null) {
-      wanted = new TopicPartitionsCollection();
+      // Growing is slow for thousands of similar names.
+      wanted = new TopicPartitionsCollection(partitions.size() + 1);
       for (var topic : byTopic(partitions).entrySet()) {
         wanted.add(
             new TopicPartitions()

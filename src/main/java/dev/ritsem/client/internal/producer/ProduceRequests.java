@@ -33,7 +33,8 @@ final class ProduceRequests {
 
   OutgoingRequest of(
       BrokerAddress leader, List<PendingProducerBatch> batches, ClusterMetadata metadata) {
-    TopicProduceDataCollection topics = new TopicProduceDataCollection();
+    // Growing is slow for thousands of similar names.
+    TopicProduceDataCollection topics = new TopicProduceDataCollection(batches.size() + 1);
     for (PendingProducerBatch batch : batches) {
       String name = batch.partition().topic();
       TopicMetadata known = metadata.usable(name);

@@ -66,7 +66,9 @@ final class TransactionRequests {
   }
 
   OutgoingRequest addPartitions(BrokerAddress coordinator, Set<TopicPartition> partitions) {
-    AddPartitionsToTxnTopicCollection topics = new AddPartitionsToTxnTopicCollection();
+    // Growing is slow for thousands of similar names.
+    AddPartitionsToTxnTopicCollection topics =
+        new AddPartitionsToTxnTopicCollection(partitions.size() + 1);
     for (TopicPartition partition : partitions) {
       AddPartitionsToTxnTopic topic = topics.find(partition.topic());
       if (topic == null) {

@@ -141,7 +141,9 @@ final class InProcessTransport implements Transport {
   }
 
   static ProduceRequestData copy(ProduceRequestData request) {
-    TopicProduceDataCollection topics = new TopicProduceDataCollection();
+    // Growing is slow for thousands of similar names.
+    TopicProduceDataCollection topics =
+        new TopicProduceDataCollection(request.topicData().size() + 1);
     for (TopicProduceData topic : request.topicData()) {
       TopicProduceData copy =
           new TopicProduceData().setName(topic.name()).setTopicId(topic.topicId());

@@ -246,10 +246,28 @@ class KeyedResultsTest {
     assertThat(respond(creator, 7, creation)).isNotNull();
   }
 
+  /** The decoder accepts them. A collection that begins at 1,000 has 8,007 slots on its way. */
+  @Test
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aResponseDoesNotGrowForKeysThatAreSpreadAtTheirFinalSize() {
+    OffsetForLeaderEpochRequestData request =
+        new OffsetForLeaderEpochRequestData()
+            .setTopics(new OffsetForLeaderTopicCollection(RESULTS + 1));
+    collidingWithSlots(8_007)
+        .forEach(name -> request.topics().add(new OffsetForLeaderTopic().setTopic(name)));
+    PartitionLookup partitions = new PartitionLookup(new LedPartitions(), controller.publisher());
+
+    assertThat(respond(new OffsetForLeaderEpochHandler(partitions), 4, request)).isNotNull();
+  }
+
   /** A collection that begins empty has 12,287 slots before it grows at 6,143 elements. */
   private static List<String> collidingInAGrowingCollection() {
+    return collidingWithSlots(12_287);
+  }
+
+  private static List<String> collidingWithSlots(int slots) {
     return IntStream.range(0, RESULTS)
-        .map(i -> i * 12_287)
+        .map(i -> i * slots)
         .mapToObj(
             hash ->
                 ""

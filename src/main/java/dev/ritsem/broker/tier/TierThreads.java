@@ -76,8 +76,7 @@ final class TierThreads {
     this.deletionChecks =
         new Pool("tier-deletion-check", UNLIMITED, now -> now.get(TierSettings.COPIER_THREADS));
     // One task for each partition of the metadata topic. No client waits for it, and a single
-    // thread
-    // holds only one page of segments.
+    // thread holds only one page of segments.
     this.sweeper = new Pool("tier-sweeper", UNLIMITED, now -> 1);
     this.all =
         List.of(

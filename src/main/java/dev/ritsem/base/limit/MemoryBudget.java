@@ -440,9 +440,10 @@ public final class MemoryBudget {
   /**
    * The room that large accounts have left can be gone: replicas have woken or come from another
    * node, or the failover that it was kept for has happened. That must not shut out the small ones,
-   * so for them, large accounts count with what they hold now, metadata with a fixed part, and what
-   * came from a failed node not at all. What came from several, and a part of what was copied from
-   * leaders, is ignored only while the small accounts together hold little.
+   * so for them, large accounts count with what they hold now, metadata with a fixed part but at
+   * most half of what these leave, and what came from a failed node not at all. What came from
+   * several, and a part of what was copied from leaders, is ignored only while the small accounts
+   * together hold little.
    */
   private boolean fitsBesideLargeAccounts(String owner, MemoryUse use, long bytes) {
     if (heapIsNearlyFull
@@ -466,7 +467,8 @@ public final class MemoryBudget {
         small <= fixedPart
             ? Math.min(ofFailedNodes() + ofLeaders(), durableLimit)
             : Math.min(ofFailedNodes(), ofOneNode);
-    return small + large - ignored <= durableLimit - fixedPart;
+    long left = durableLimit - (large - ignored);
+    return small <= left - Math.min(fixedPart, left / 2);
   }
 
   /**

@@ -64,6 +64,32 @@ class MetadataRoomTest {
   }
 
   @Test
+  void partitionsLeaveRoomForOthersBesideAUserThatHasGrownInUse() {
+    MemoryBudget.Charge own = budget.charge("mallory", MemoryUse.PRODUCERS);
+    while (budget.admitInUse("mallory", MemoryUse.PRODUCERS, 100).isEmpty()) {
+      own.resize(own.bytes() + 100);
+    }
+    commit(creationOn(CROWDED, "a", 14));
+    assertRefused(creationOn(CROWDED, "b", 1));
+    assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> commit(longConfigOf("t" + i))))
+        .hasMessageContaining("Node 1 has no memory");
+    budget
+        .charge(MemoryBudget.NODE, MemoryUse.METADATA)
+        .resize(14 * 20_000 + ImageSize.of(cluster.image).withCopies());
+
+    assertThat(budget.admit("alice", MemoryUse.PRODUCERS, 1_000)).isEmpty();
+    assertThat(budget.admit("alice", MemoryUse.GROUPS, 1_000)).isEmpty();
+    assertThat(budget.admit("mallory", MemoryUse.PRODUCERS, 1_000)).isPresent();
+
+    int users = 0;
+    while (budget.admit("user" + users, MemoryUse.GROUPS, 1_000).isEmpty()) {
+      budget.charge("user" + users++, MemoryUse.GROUPS).resize(1_000);
+    }
+    assertThat(users).as("half of the last tenth").isEqualTo(160);
+    assertThat(budget.isExhausted()).isFalse();
+  }
+
+  @Test
   void replicasTakeNoMoreThanOneAccount() {
     commit(creationOn(CROWDED, "a", 128));
 

@@ -97,6 +97,7 @@ class ConcurrencyRules {
           "broker/coordinator/share/ShareCoordinatorMetrics",
           "broker/liveness/BrokerSession",
           "node/internal/cluster/EmptyVoters",
+          "broker/metadata/controller/WaitingClientAsks",
           "broker/metadata/image/ImageArrivals",
           "broker/metadata/image/ImagePublisher",
           "node/internal/cluster/NamedVoters");

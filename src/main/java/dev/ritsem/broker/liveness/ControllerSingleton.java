@@ -24,6 +24,7 @@ import dev.ritsem.broker.metadata.controller.CommitListener;
 import dev.ritsem.broker.metadata.controller.ControllerActor;
 import dev.ritsem.broker.metadata.controller.ControllerCore;
 import dev.ritsem.broker.metadata.controller.ControllerDeployment;
+import dev.ritsem.broker.metadata.controller.ControllerEntrance;
 import dev.ritsem.broker.metadata.controller.ControllerMessage;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -60,6 +61,7 @@ import java.util.function.UnaryOperator;
 public final class ControllerSingleton extends AbstractBehavior<ControllerMessage> {
   private static final String NAME = "controller";
 
+  private final ControllerEntrance entrance = new ControllerEntrance();
   private final ActorRef<ControllerActor.Command> controller;
   private final ActorRef<ImageFeed.Command> feed;
   private final ActorRef<VoterChanges.Command> voters;
@@ -161,7 +163,8 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
                 parts.settings(),
                 parts.core().apply(brokers),
                 () -> brokers.observers(parts.clock()),
-                commits.apply(new Listener(feed, detector, voters))),
+                commits.apply(new Listener(feed, detector, voters)),
+                entrance),
             "core");
     this.heartbeats = parts.heartbeats();
     heartbeats.open(detector);
@@ -181,7 +184,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     if (command instanceof ControllerActor.Ask<?> ask && ask.request() instanceof ChangeVoters) {
       voters.tell(VoterChanges.Requested.of(ask));
     } else {
-      controller.tell(command);
+      entrance.pass(command, controller);
     }
     return this;
   }

@@ -87,8 +87,11 @@ public final class ControllerActor
   /** The next request of a client has its turn; sent by the actor to itself. */
   private record ClientTurn() implements Command {}
 
+  /** A request of a client has begun to wait at the {@link ControllerEntrance}. */
+  record ClientArrived() implements Command {}
+
   /** Ends the wait of requests whose senders no longer count them as pending. */
-  private record DropOverdue() implements Command {}
+  record DropOverdue() implements Command {}
 
   /** A periodic decision is due. */
   private record Due(SubjectControl.Periodic periodic) implements Command {}
@@ -112,8 +115,11 @@ public final class ControllerActor
       this(request, replyTo, null, null);
     }
 
-    boolean isOfClient() {
-      return client != null && !client.startsWith(NODE_PREFIX);
+    /** Whether it is a client's request for a decision; the quorum responds to its own. */
+    boolean waitsForTurn() {
+      return client != null
+          && !client.startsWith(NODE_PREFIX)
+          && !(request instanceof DescribeQuorum || request instanceof ChangeVoters);
     }
   }
 
@@ -133,8 +139,7 @@ public final class ControllerActor
   private final ControllerCore core;
   private final Supplier<List<ObserverStatus>> observers;
   private final CommitListener commits;
-  private final WaitingClientAsks ofClients =
-      new WaitingClientAsks(OperationLimit.CONTROLLER_REQUESTS.bytes());
+  private final ControllerEntrance entrance;
 
   /** Whether a {@link ClientTurn} is on its way. */
   private boolean isTurnSent;
@@ -152,7 +157,7 @@ public final class ControllerActor
   private long endOfWrite;
 
   /**
-   * Creates the controller. The caller ensures that a cluster has only one.
+   * Creates a controller that gets requests from one {@link ControllerProxy}, which limits them.
    *
    * @param commits notified of every commit
    */
@@ -162,6 +167,21 @@ public final class ControllerActor
       ControllerCore core,
       Supplier<List<ObserverStatus>> observers,
       CommitListener commits) {
+    return create(deployment, settings, core, observers, commits, new ControllerEntrance());
+  }
+
+  /**
+   * Creates the controller of a cluster. The caller ensures that there is only one.
+   *
+   * @param entrance through which the caller passes all commands
+   */
+  public static Behavior<Command> create(
+      ControllerDeployment deployment,
+      ControllerSettings settings,
+      ControllerCore core,
+      Supplier<List<ObserverStatus>> observers,
+      CommitListener commits,
+      ControllerEntrance entrance) {
     Behavior<Command> controller =
         Behaviors.setup(
             context ->
@@ -169,8 +189,9 @@ public final class ControllerActor
                     timers -> {
                       startTimers(timers, core.periodic());
                       watchWriter(context);
-                      return new ControllerActor(
-                          context, deployment, settings, core, observers, commits);
+                      return entrance.droppingOverdue(
+                          new ControllerActor(
+                              context, deployment, settings, core, observers, commits, entrance));
                     }));
     // All that matters is in the journal, so the actor recovers from any other failure.
     return Supervised.restarting(
@@ -201,7 +222,8 @@ public final class ControllerActor
       ControllerSettings settings,
       ControllerCore core,
       Supplier<List<ObserverStatus>> observers,
-      CommitListener commits) {
+      CommitListener commits,
+      ControllerEntrance entrance) {
     super(
         PERSISTENCE_ID,
         SupervisorStrategy.restartWithBackoff(
@@ -212,6 +234,7 @@ public final class ControllerActor
     this.core = core;
     this.observers = observers;
     this.commits = commits;
+    this.entrance = entrance;
   }
 
   @Override
@@ -287,6 +310,7 @@ public final class ControllerActor
         .forAnyState()
         .onCommand(Start.class, this::onStart)
         .onCommand(Ask.class, this::onAsk)
+        .onCommand(ClientArrived.class, this::onClientArrived)
         .onCommand(ClientTurn.class, this::onClientTurn)
         .onCommand(DropOverdue.class, this::onDropOverdue)
         .onCommand(PolicyChecked.class, this::onPolicyChecked)
@@ -378,24 +402,19 @@ public final class ControllerActor
       // (liveness.VoterChanges).
       return ofQuorum(
           image, (Ask<QuorumStatus>) command, quorum -> quorum.change(request.change()));
-    } else if (command.isOfClient()) {
-      return awaitTurn(image, command);
+    } else if (command.waitsForTurn()) {
+      return entrance.enter(command) ? onClientArrived() : Effect().noReply();
     }
     return decide(image, command, core.newVerdicts());
   }
 
-  private <R> ReplyEffect<MetadataEvent, ClusterImage> awaitTurn(ClusterImage image, Ask<R> ask) {
-    if (!ofClients.tryAdd(ask)) {
-      String why = "Too many requests of clients wait for the controller; try again later.";
-      return Effect()
-          .reply(ask.replyTo(), rejection(ask, ErrorCode.THROTTLING_QUOTA_EXCEEDED, why, image));
-    }
+  private ReplyEffect<MetadataEvent, ClusterImage> onClientArrived() {
     sendTurn();
     return Effect().noReply();
   }
 
   private void sendTurn() {
-    if (!isTurnSent && !ofClients.isEmpty()) {
+    if (!isTurnSent && !entrance.waiting.isEmpty()) {
       isTurnSent = true;
       context.getSelf().tell(new ClientTurn());
     }
@@ -405,7 +424,7 @@ public final class ControllerActor
   private ReplyEffect<MetadataEvent, ClusterImage> onClientTurn(
       ClusterImage image, ClientTurn command) {
     isTurnSent = false;
-    Ask<?> next = elected && remaining == null ? ofClients.next() : null;
+    Ask<?> next = elected && remaining == null ? entrance.waiting.next() : null;
     if (next == null) {
       return Effect().noReply();
     }
@@ -415,16 +434,10 @@ public final class ControllerActor
 
   private ReplyEffect<MetadataEvent, ClusterImage> onDropOverdue(
       ClusterImage image, DropOverdue command) {
-    ofClients.removeOverdue().forEach(ask -> refuseAsOverdue(ask, image));
-    // A full stash may have dropped the turn.
+    // The entrance has dropped the requests. A full stash may have dropped the turn.
     isTurnSent = false;
     sendTurn();
     return Effect().noReply();
-  }
-
-  private static <R> void refuseAsOverdue(Ask<R> ask, ClusterImage image) {
-    String why = "The controller was too busy for this request; nothing was changed.";
-    ask.replyTo().tell(rejection(ask, ErrorCode.REQUEST_TIMED_OUT, why, image));
   }
 
   private ReplyEffect<MetadataEvent, ClusterImage> onPolicyChecked(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests of clients that wait for the controller. Accounts take turns, and the requests of
  * each stay in order. They wait outside of the controller's mailbox, where they would delay the
- * nodes' requests for elections, ISRs and producer ids. Not thread-safe.
+ * nodes' requests for elections, ISRs and producer ids. Thread-safe.
  *
  * <p>Their bytes are limited here too, because {@link ClientRequests} knows only those of one node.
  * A huge request counts as the limit, and all together get less than twice that, so only one waits.
@@ -33,7 +33,7 @@ final class WaitingClientAsks {
   private final long limit;
   private final Limiter<String> held = new Limiter<>();
 
-  /** None is empty; the first has the next turn. */
+  /** None is empty; the first has the next turn. Guarded by this, like all below. */
   private final Map<String, Deque<WaitingAsk>> byAccount = new LinkedHashMap<>();
 
   /** Counts the calls of {@link #removeOverdue}. */
@@ -47,8 +47,11 @@ final class WaitingClientAsks {
 
   /** Returns false if there is no room. One without an account is a node's, and always has room. */
   boolean tryAdd(Ask<?> ask) {
+    return tryAdd(ask, bytesOf(ask));
+  }
+
+  private synchronized boolean tryAdd(Ask<?> ask, long bytes) {
     String account = ask.account() == null ? Objects.requireNonNull(ask.client()) : ask.account();
-    long bytes = bytesOf(ask);
     if (ask.account() == null
         || (bytes <= limit / ORDINARY_PART && !byAccount.containsKey(account))) {
       held.acquire(account, bytes);
@@ -73,12 +76,12 @@ final class WaitingClientAsks {
     return oldest.ask();
   }
 
-  boolean isEmpty() {
+  synchronized boolean isEmpty() {
     return byAccount.isEmpty();
   }
 
   /** Removes the oldest one of the account whose turn it is; null if there is none. */
-  @Nullable Ask<?> next() {
+  synchronized @Nullable Ask<?> next() {
     if (isEmpty()) {
       return null;
     }
@@ -92,7 +95,7 @@ final class WaitingClientAsks {
   }
 
   /** Removes those that have waited since the last call. */
-  List<Ask<?>> removeOverdue() {
+  synchronized List<Ask<?>> removeOverdue() {
     List<Ask<?>> overdue = new ArrayList<>();
     for (Deque<WaitingAsk> waiting : byAccount.values()) {
       while (!waiting.isEmpty() && waiting.element().sinceInterval() < interval) {

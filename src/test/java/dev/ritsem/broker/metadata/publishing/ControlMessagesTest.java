@@ -81,11 +81,12 @@ class ControlMessagesTest {
                   null,
                   true));
 
-  /** Messages that an actor sends to itself, which are never encoded. */
+  /** Messages that stay on the controller's node, which are never encoded. */
   private static final Set<String> LOCAL =
       Set.of(
           "Start",
           "ContinueWriting",
+          "ClientArrived",
           "ClientTurn",
           "DropOverdue",
           "Due",

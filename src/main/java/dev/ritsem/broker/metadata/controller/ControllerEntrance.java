@@ -1,0 +1,71 @@
+package dev.ritsem.broker.metadata.controller;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.broker.metadata.controller.ControllerActor.Ask;
+import dev.ritsem.broker.metadata.controller.ControllerActor.ClientArrived;
+import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
+import dev.ritsem.broker.metadata.controller.ControllerActor.DropOverdue;
+
+/**
+ * The way of clients' requests to a {@link ControllerActor}, around its mailbox and its stash.
+ * These do not count bytes, and a busy controller would collect there what all nodes send.
+ * Thread-safe.
+ */
+public final class ControllerEntrance {
+  final WaitingClientAsks waiting =
+      new WaitingClientAsks(OperationLimit.CONTROLLER_REQUESTS.bytes());
+
+  /** Sends a command to the controller of this entrance. Measures a client's request first. */
+  public void pass(Command command, ActorRef<Command> controller) {
+    if (!(command instanceof Ask<?> ask && ask.waitsForTurn())) {
+      controller.tell(command);
+    } else if (enter(ask)) {
+      controller.tell(new ClientArrived());
+    }
+  }
+
+  /** Lets a request wait for its turn, or refuses it and returns false. */
+  boolean enter(Ask<?> ask) {
+    if (waiting.tryAdd(ask)) {
+      return true;
+    }
+    String why = "Too many requests of clients wait for the controller; try again later.";
+    refuse(ask, ErrorCode.THROTTLING_QUOTA_EXCEEDED, why);
+    return false;
+  }
+
+  /**
+   * Drops overdue requests before the controller can stash a {@link DropOverdue}. After an outage
+   * of the journal, several of these in a row would also drop the requests that have just arrived.
+   */
+  Behavior<Command> droppingOverdue(Behavior<Command> controller) {
+    return Behaviors.intercept(OverdueDropper::new, controller);
+  }
+
+  private final class OverdueDropper extends BehaviorInterceptor<Command, Command> {
+    OverdueDropper() {
+      super(Command.class);
+    }
+
+    @Override
+    public Behavior<Command> aroundReceive(
+        TypedActorContext<Command> context, Command command, ReceiveTarget<Command> target) {
+      if (command instanceof DropOverdue) {
+        String why = "The controller was too busy for this request; nothing was changed.";
+        waiting.removeOverdue().forEach(ask -> refuse(ask, ErrorCode.REQUEST_TIMED_OUT, why));
+      }
+      return target.apply(context, command);
+    }
+  }
+
+  /** Nothing has changed, so the sender has no version of the image to wait for. */
+  private static <R> void refuse(Ask<R> ask, ErrorCode error, String why) {
+    ask.replyTo().tell(new ControllerReply<>(ask.request().getClass(), error, why, 0, null));
+  }
+}

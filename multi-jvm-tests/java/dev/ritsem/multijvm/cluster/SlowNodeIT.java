@@ -43,6 +43,7 @@ class SlowNodeIT {
   private static final Duration NOT_HELD_UP = Duration.ofSeconds(20);
 
   private static final String DOWNING = "is downing";
+  private static final String ELECTED = "Controller of cluster";
   private static final String RESTART = "restarting it";
   private static final int RECORDS_PER_SECOND = 100;
 
@@ -59,12 +60,30 @@ class SlowNodeIT {
   }
 
   @Test
-  void thePausedControllersNodeRestartsAndServesAgain() {
+  void thePausedControllersNodeServesAgainWithoutARestart() {
     three.start(directory);
-    pauseUnderLoad(true, SHORT_PAUSE, SERVES_AFTER_RESTART);
+    RealNode first = three.node(AuditedTopic.controllerOf(three));
+    pauseUnderLoad(true, SHORT_PAUSE, SERVES_AGAIN);
 
-    assertThat(logged(three, RESTART)).as("restarts").isOne();
-    assertThat(logged(three, "DownSelfQuarantinedByRemote")).as("removal notices").isPositive();
+    assertThat(AuditedTopic.controllerOf(three)).as("the controller").isNotEqualTo(first.nodeId());
+    assertThat(first.log()).contains("Stopping the controller on this node");
+    assertThat(logged(three, RESTART)).as("restarts").isZero();
+  }
+
+  /** Its writer was replaced, and must not wait for its successor, which has died. */
+  @Test
+  void aControllerThatWasPausedTakesOverAgain() {
+    three.start(directory);
+    RealNode first = three.node(AuditedTopic.controllerOf(three));
+    pauseUnderLoad(true, SHORT_PAUSE, SERVES_AGAIN);
+
+    three.node(AuditedTopic.controllerOf(three)).kill();
+
+    Deadline.in(SHORT_PAUSE)
+        .await(
+            "its second epoch",
+            () -> first.log().lines().filter(line -> line.contains(ELECTED)).count() == 2,
+            three::logTails);
   }
 
   @Test
@@ -83,6 +102,7 @@ class SlowNodeIT {
     awaitServing(three, slow, SERVES_AFTER_RESTART);
     Deadline.in(NOT_HELD_UP)
         .await("its restart", () -> slow.log().contains(RESTART), three::logTails);
+    assertThat(logged(three, "DownSelfQuarantinedByRemote")).as("removal notices").isPositive();
   }
 
   @Test
@@ -111,15 +131,12 @@ class SlowNodeIT {
     RealNode controller = five.node(AuditedTopic.controllerOf(five));
     List<RealNode> others = five.others(controller);
     pause(others.get(0), SHORT_PAUSE);
-    long controllersBefore = logged(five, "Controller of cluster");
+    long controllersBefore = logged(five, ELECTED);
 
     controller.kill();
 
     Deadline.in(SERVES_AFTER_RESTART)
-        .await(
-            "a new controller",
-            () -> logged(five, "Controller of cluster") > controllersBefore,
-            five::logTails);
+        .await("a new controller", () -> logged(five, ELECTED) > controllersBefore, five::logTails);
   }
 
   @Test

@@ -47,7 +47,7 @@ class FailedActorsTest {
   private static final int NODES = 3;
   private static final String TOPIC = "numbers";
   private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(15);
-  private static final String CONTROLLER = "singletonManagercontroller/controller";
+  private static final String CONTROLLER = "controller-host/controller";
 
   @TempDir Path data;
 

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of Akka's singleton manager in one process. It runs the product's {@link
+ * The model of {@code ControllerHost} in one process. It runs the product's {@link
  * ControllerSingleton} while {@link SimulatedMembership} says so, and shows its commits to the
  * observer.
  */

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of Akka's singleton proxy in one process. It carries messages to the presumed
+ * The model of {@code ControllerForwarder} in one process. It carries messages to the presumed
  * controller, and their replies back, over the simulated network.
  */
 final class SingletonProxy {

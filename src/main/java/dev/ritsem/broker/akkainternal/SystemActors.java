@@ -17,7 +17,6 @@ public final class SystemActors {
               "cluster/core/daemon/heartbeatSender",
               "cluster/core/daemon/downingProvider",
               "cluster/core/daemon/downingProvider/resolver",
-              "singleton*",
               "sharding/*",
               "*ShardCommandDelegator")
           .map(path -> "/system/" + path)

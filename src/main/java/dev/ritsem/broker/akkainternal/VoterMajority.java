@@ -45,6 +45,9 @@ public final class VoterMajority extends DowningStrategy {
     /** A member is reachable again, or was removed. */
     void forget(UniqueAddress member);
 
+    /** A member's report about another one has changed. */
+    void reportsChanged();
+
     /** Whether these members are to be downed now. */
     boolean isOver(java.util.Set<UniqueAddress> toDown, Collection<Member> members);
   }
@@ -268,6 +271,9 @@ public final class VoterMajority extends DowningStrategy {
 
   @Override
   public void setReachability(Reachability reachability) {
+    if (!reachability.records().equals(reachability().records())) {
+      delay.reportsChanged();
+    }
     super.setReachability(reachability);
     updateMajority();
   }

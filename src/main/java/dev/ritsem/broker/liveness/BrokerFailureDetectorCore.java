@@ -74,6 +74,9 @@ final class BrokerFailureDetectorCore {
   private long lastCheckAt;
   private @Nullable Long replaceableMember;
 
+  /** The node of the controller before this one. If it is unreachable, it has long been silent. */
+  private @Nullable BrokerId predecessor;
+
   /** What follows from a heartbeat. */
   enum Verdict {
     /** The image has the response. */
@@ -242,6 +245,9 @@ final class BrokerFailureDetectorCore {
 
   /** The controller has committed another image. */
   void imageChanged(ClusterImage next, long now) {
+    if (image.version() == 0) {
+      predecessor = next.controllerId();
+    }
     image = next;
     sessions.keySet().removeIf(id -> BrokersImage.of(next).find(id) == null);
     progress.keySet().retainAll(sessions.keySet());
@@ -436,7 +442,9 @@ final class BrokerFailureDetectorCore {
       if (known.isEmpty()) {
         return "its node is not a cluster member";
       }
-      boolean silent = now - session.heartbeatAt() > SILENT_HEARTBEATS * heartbeatNanos;
+      boolean silent =
+          id.equals(predecessor)
+              || now - session.heartbeatAt() > SILENT_HEARTBEATS * heartbeatNanos;
       if (silent && known.stream().noneMatch(Member::reachable)) {
         return "its node is unreachable and sends no heartbeats";
       }

@@ -58,7 +58,7 @@ public final class BrokerSession implements LeadershipLease {
   /**
    * The dependencies of a session.
    *
-   * @param controller from {@link ControllerSingleton#start}
+   * @param controller wherever it runs
    * @param voters those in this node's settings, which decide until others are named
    * @param memberUid of this node in the Akka cluster
    * @param condition asked for each heartbeat; must not block

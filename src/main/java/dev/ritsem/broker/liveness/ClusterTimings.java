@@ -50,7 +50,7 @@ public record ClusterTimings(
               "How long a node may be unreachable before the cluster removes it. A node that"
                   + " recovers within this time resumes without a restart. Leadership fails over"
                   + " much earlier; see ritsem.cluster.profile. An unreachable node is removed"
-                  + " immediately if it runs the controller, or if another node joins or leaves."
+                  + " immediately if another node joins or leaves."
                   + " Use the same value on all nodes.")
           .build();
 

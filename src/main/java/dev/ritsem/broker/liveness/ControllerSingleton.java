@@ -1,7 +1,6 @@
 package dev.ritsem.broker.liveness;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
@@ -10,9 +9,6 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import akka.cluster.typed.ClusterSingleton;
-import akka.cluster.typed.ClusterSingletonSettings;
-import akka.cluster.typed.SingletonActor;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.IdSource;
 import dev.ritsem.base.time.Clock;
@@ -35,7 +31,6 @@ import dev.ritsem.broker.metadata.quorum.ObserverStatus;
 import dev.ritsem.broker.metadata.quorum.Voter;
 import dev.ritsem.broker.supervision.Restarts;
 import dev.ritsem.broker.supervision.Supervised;
-import dev.ritsem.broker.supervision.SupervisionTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,9 +44,9 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 
 /**
- * The one controller of a cluster: the cluster's oldest voter runs it, and when that is gone the
- * next one does. Two may run for a while when the cluster is cut in two; then the quorum journal
- * lets only one of them commit.
+ * The one controller of a cluster: {@code ControllerHost} starts it on one of the voters. Two may
+ * run for a while, for example when the cluster is cut in two; then the quorum journal lets only
+ * one of them commit.
  *
  * <p>It restarts together with the controller itself, the {@link BrokerFailureDetector}, the {@link
  * ImageFeed} and {@link VoterChanges}, and passes each message to its receiver. Heartbeats reach
@@ -59,8 +54,6 @@ import java.util.function.UnaryOperator;
  * controller's journal.
  */
 public final class ControllerSingleton extends AbstractBehavior<ControllerMessage> {
-  private static final String NAME = "controller";
-
   private final ControllerEntrance entrance = new ControllerEntrance();
   private final ActorRef<ControllerActor.Command> controller;
   private final ActorRef<ImageFeed.Command> feed;
@@ -88,29 +81,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
       IdSource ids) {}
 
   /**
-   * Starts the singleton; the controller may run on this node if it has the role {@link
-   * ClusterRoles#VOTER}.
-   *
-   * @return reaches the controller on any node. Messages sent while there is none are buffered for
-   *     a short time, and may be lost
-   */
-  public static ActorRef<ControllerMessage> start(ActorSystem<?> system, Parts parts) {
-    // Akka does not start a singleton again that has stopped. Only the end of its node moves it.
-    Behavior<ControllerMessage> watched =
-        Behaviors.setup(
-            context -> {
-              SupervisionTree.of(system).watch(context.getSelf());
-              return create(parts, UnaryOperator.identity());
-            });
-    return ClusterSingleton.get(system)
-        .init(
-            SingletonActor.of(watched, NAME)
-                .withSettings(
-                    ClusterSingletonSettings.create(system).withRole(ClusterRoles.VOTER)));
-  }
-
-  /**
-   * The actor itself, for a caller that decides where it runs.
+   * Creates the actor. The caller decides where it runs.
    *
    * @param commits wraps the listener that passes commits on to the brokers
    */

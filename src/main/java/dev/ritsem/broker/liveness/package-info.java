@@ -2,7 +2,7 @@
  * Detects failed brokers. Each broker sends heartbeats to the voters ({@link
  * dev.ritsem.broker.liveness.BrokerSession}). Their responses renew its lease ({@link
  * dev.ritsem.broker.liveness.LeaseCore}), without which it does not act as leader. The controller,
- * a cluster singleton, fences a broker without heartbeats ({@link
+ * of which the cluster has one, fences a broker without heartbeats ({@link
  * dev.ritsem.broker.liveness.BrokerFailureDetectorCore}). The lease ends before that.
  *
  * <p>Classes named {@code …Core} make the decisions, without Akka and without a clock. Cluster

@@ -13,6 +13,7 @@ import dev.ritsem.broker.liveness.BrokerFailureDetectorCore.Fence;
 import dev.ritsem.broker.liveness.BrokerFailureDetectorCore.Verdict;
 import dev.ritsem.broker.liveness.ClusterTimings.Profile;
 import dev.ritsem.broker.metadata.broker.NodeRoom;
+import dev.ritsem.broker.metadata.image.ClusterEvent.ControllerElected;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,6 +103,19 @@ class BrokerFailureDetectorCoreTest {
         .extracting(Fence::broker)
         .as("2 is unreachable, and silent for two heartbeats")
         .containsExactly(broker(2));
+  }
+
+  @Test
+  void aNewControllerDoesNotWaitForItsUnreachablePredecessor() {
+    BrokerFailureDetectorCore later = new BrokerFailureDetectorCore(SAFE, LIFE, now);
+    later.member(101, broker(1), true);
+    later.member(102, broker(2), false);
+    later.member(103, broker(3), false);
+    ClusterImage recovered = image.apply(new ControllerElected(broker(2), 7));
+    later.imageChanged(recovered, now);
+    later.imageChanged(recovered.apply(new ControllerElected(broker(1), 8)), now);
+
+    assertThat(later.due(now + LOOK)).extracting(Fence::broker).containsExactly(broker(2));
   }
 
   @Test

@@ -26,6 +26,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.liveness.ClusterTimings.Profile;
+import dev.ritsem.broker.liveness.membership.ControllerHost;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.metadata.MetadataSerializer;
 import dev.ritsem.broker.metadata.MetadataSubjects;
@@ -146,8 +147,6 @@ final class SessionNode {
                 leader-actions-interval = 200 ms
                 unreachable-nodes-reaper-interval = 200 ms
                 failure-detector { heartbeat-interval = 200 ms, acceptable-heartbeat-pause = 4 s }
-                singleton-proxy.singleton-identification-interval = 200 ms
-                singleton.hand-over-retry-interval = 200 ms
               }
             }
             ritsem.aside {
@@ -159,7 +158,7 @@ final class SessionNode {
                 .formatted(id))
         .withFallback(SharedJournal.config(store))
         .withFallback(MetadataSerializer.config())
-        .withFallback(ControlMessageSerializer.config())
+        .withFallback(ControlMessageSerializer.config(ControllerHost.HostMessage.class))
         .withFallback(ConfigFactory.load());
   }
 
@@ -170,7 +169,7 @@ final class SessionNode {
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(Cluster.get(first.system).selfMember().address()));
     controllerRef =
-        ControllerSingleton.start(
+        ControllerHost.start(
             system,
             new ControllerSingleton.Parts(
                 new ControllerDeployment(

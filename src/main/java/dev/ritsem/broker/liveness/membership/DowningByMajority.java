@@ -4,6 +4,7 @@ import akka.actor.ActorSystem;
 import akka.actor.Props;
 import akka.cluster.Cluster;
 import akka.cluster.DowningProvider;
+import akka.cluster.UniqueAddress;
 import com.typesafe.config.Config;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.SystemClock;
@@ -11,6 +12,7 @@ import dev.ritsem.broker.akkainternal.VoterMajority;
 import dev.ritsem.broker.liveness.ClusterRoles;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
@@ -25,6 +27,9 @@ public final class DowningByMajority extends DowningProvider {
   /** The path of {@link MembershipTimings#removal} in the configuration. */
   static final String REMOVAL_TIMEOUT = "akka.cluster.split-brain-resolver.removal-timeout";
 
+  /** The path of {@link MembershipTimings#stable}. */
+  static final String STABLE_AFTER = "akka.cluster.split-brain-resolver.stable-after";
+
   static final VoterMajority.Roles ROLES =
       new VoterMajority.Roles(ClusterRoles.VOTER, ClusterRoles::broker);
 
@@ -32,6 +37,9 @@ public final class DowningByMajority extends DowningProvider {
 
   /** Replaced once, after Akka has created this. */
   private volatile Supplier<Set<BrokerId>> voters = Set::of;
+
+  /** Replaced once, too. */
+  private volatile Consumer<Set<UniqueAddress>> onLost = lost -> {};
 
   public DowningByMajority(ActorSystem system) {
     this.system = system;
@@ -49,6 +57,18 @@ public final class DowningByMajority extends DowningProvider {
     }
   }
 
+  /**
+   * From now on, reports the members that are lost but not downed yet (see {@link DowningDelay}).
+   *
+   * @param onLost called on the resolver's thread; repeatedly if this node leads the cluster
+   */
+  static void reportLostMembers(
+      akka.actor.typed.ActorSystem<?> system, Consumer<Set<UniqueAddress>> onLost) {
+    if (Cluster.get(system).downingProvider() instanceof DowningByMajority provider) {
+      provider.onLost = onLost;
+    }
+  }
+
   @Override
   public FiniteDuration downRemovalMargin() {
     return duration("akka.cluster.down-removal-margin");
@@ -60,12 +80,14 @@ public final class DowningByMajority extends DowningProvider {
     DowningDelay delay =
         new DowningDelay(
             cluster.selfUniqueAddress(),
+            system.settings().config().getDuration(STABLE_AFTER),
             system.settings().config().getDuration(REMOVAL_TIMEOUT),
             WatchedMembers.of(cluster)::hasEnded,
+            lost -> onLost.accept(lost),
             SystemClock.INSTANCE::nanoTime);
     return Option.apply(
         MembershipTickScheduler.props(
-            duration("akka.cluster.split-brain-resolver.stable-after"),
+            duration(STABLE_AFTER),
             new VoterMajority(
                 cluster.selfDataCenter(),
                 cluster.selfUniqueAddress(),

@@ -5,12 +5,12 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import dev.ritsem.broker.akkainternal.VoterMajority;
-import dev.ritsem.broker.liveness.ClusterRoles;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -20,31 +20,45 @@ import java.util.function.Predicate;
  * It is downed earlier if
  *
  * <ul>
- *   <li>it is the oldest voter, which runs the controller: a singleton moves only when its member
- *       is removed;
  *   <li>any member joins, leaves or is down, because Akka completes no such change while a member
  *       is unreachable;
  *   <li>its process has ended, and so have those of the other unreachable members;
  *   <li>this node is downed with it. A node in the minority receives no metadata, and its restart
  *       makes its clients turn to other nodes.
  * </ul>
+ *
+ * <p>Until then it is <em>lost</em>, and a controller on it is replaced ({@link ControllerHost}).
  */
 final class DowningDelay implements VoterMajority.Delay {
   private final UniqueAddress self;
+  private final long stableNanos;
   private final long timeoutNanos;
   private final Predicate<Address> hasEnded;
+  private final Consumer<Set<UniqueAddress>> onLost;
   private final LongSupplier nanoTime;
 
   /** Contains only members. */
   private final Map<UniqueAddress, Long> unreachableSince = new HashMap<>();
 
+  /** The last change of the reachability. */
+  private long changedAt;
+
   /**
+   * @param stable how long the reachability must be unchanged before a member is lost
    * @param timeout how long a member may be unreachable
    * @param hasEnded whether the process of a member is known to have ended
+   * @param onLost gets the lost members whenever their downing is put off
    */
   DowningDelay(
-      UniqueAddress self, Duration timeout, Predicate<Address> hasEnded, LongSupplier nanoTime) {
+      UniqueAddress self,
+      Duration stable,
+      Duration timeout,
+      Predicate<Address> hasEnded,
+      Consumer<Set<UniqueAddress>> onLost,
+      LongSupplier nanoTime) {
     this.self = self;
+    this.stableNanos = stable.toNanos();
+    this.onLost = onLost;
     this.timeoutNanos = timeout.toNanos();
     this.hasEnded = hasEnded;
     this.nanoTime = nanoTime;
@@ -52,7 +66,14 @@ final class DowningDelay implements VoterMajority.Delay {
 
   @Override
   public void unreachable(UniqueAddress member) {
-    unreachableSince.putIfAbsent(member, nanoTime.getAsLong());
+    if (unreachableSince.putIfAbsent(member, nanoTime.getAsLong()) == null) {
+      reportsChanged();
+    }
+  }
+
+  @Override
+  public void reportsChanged() {
+    changedAt = nanoTime.getAsLong();
   }
 
   /** A member is reachable again, or was removed. */
@@ -70,20 +91,15 @@ final class DowningDelay implements VoterMajority.Delay {
    */
   @Override
   public boolean isOver(Set<UniqueAddress> toDown, Collection<Member> members) {
-    return toDown.contains(self)
-        || members.stream().anyMatch(member -> !member.status().equals(MemberStatus.up()))
-        || containsOldestVoter(toDown, members)
-        || toDown.stream().allMatch(member -> hasEnded.test(member.address()))
-        || toDown.stream().anyMatch(this::hasTimedOut);
-  }
-
-  private static boolean containsOldestVoter(
-      Set<UniqueAddress> toDown, Collection<Member> members) {
-    return members.stream()
-        .filter(member -> member.hasRole(ClusterRoles.VOTER))
-        .min(Member.ageOrdering())
-        .filter(oldest -> toDown.contains(oldest.uniqueAddress()))
-        .isPresent();
+    boolean isOver =
+        toDown.contains(self)
+            || members.stream().anyMatch(member -> !member.status().equals(MemberStatus.up()))
+            || toDown.stream().allMatch(member -> hasEnded.test(member.address()))
+            || toDown.stream().anyMatch(this::hasTimedOut);
+    if (!isOver && nanoTime.getAsLong() - changedAt >= stableNanos) {
+      onLost.accept(toDown);
+    }
+    return isOver;
   }
 
   private boolean hasTimedOut(UniqueAddress member) {

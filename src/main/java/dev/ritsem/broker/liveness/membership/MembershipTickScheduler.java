@@ -21,7 +21,7 @@ import scala.concurrent.duration.FiniteDuration;
  * demand. In a stable cluster Akka's own timers run rarely, to keep idle nodes cheap, and {@link
  * MemberDetectorUpdates} replaces heartbeats; they are requested only if a member is quiet. While
  * membership changes, this actor triggers gossip, leader actions and the resolver ten times a
- * second, because a new controller cannot start before the members agree that the old one is gone.
+ * second, because a new controller cannot start before the members agree that the old one is lost.
  */
 final class MembershipTickScheduler extends AbstractActorWithTimers {
 

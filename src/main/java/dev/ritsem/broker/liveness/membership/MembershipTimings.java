@@ -14,7 +14,8 @@ import java.util.Map;
  *
  * @param quiet time without a message after which a heartbeat is requested
  * @param silence time without a message after which a member is unreachable
- * @param stable time without a change of reachability before any member is downed
+ * @param stable time without a change of reachability before any member is downed, or loses the
+ *     controller
  * @param removal time after which an unreachable member is downed even if nothing waits for that,
  *     see {@link DowningDelay}
  */
@@ -44,7 +45,7 @@ public record MembershipTimings(
   public Config config() {
     return ConfigFactory.parseMap(
             Map.of(
-                "akka.cluster.split-brain-resolver.stable-after",
+                DowningByMajority.STABLE_AFTER,
                 stable,
                 DowningByMajority.REMOVAL_TIMEOUT,
                 removal,

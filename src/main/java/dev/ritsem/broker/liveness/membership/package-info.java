@@ -1,7 +1,8 @@
 /**
  * Failure detection for Akka Cluster: when a member is unreachable, and which members are then
- * downed, and when. That decides where the controller runs and which nodes restart, not which
- * broker leads.
+ * downed, and when. That decides where the controller runs ({@link
+ * dev.ritsem.broker.liveness.membership.ControllerHost}) and which nodes restart, not which broker
+ * leads.
  *
  * <p>{@link dev.ritsem.broker.liveness.membership.MemberDetector} and {@link
  * dev.ritsem.broker.liveness.membership.DowningByMajority} are created by Akka, by their names in

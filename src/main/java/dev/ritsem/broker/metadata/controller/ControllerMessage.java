@@ -3,7 +3,7 @@ package dev.ritsem.broker.metadata.controller;
 import dev.ritsem.base.ControlMessage;
 
 /**
- * A message to the cluster singleton that runs the controller: controller commands, image fetches
- * and messages of broker sessions.
+ * A message to the actor that runs the controller: controller commands, image fetches and messages
+ * of broker sessions.
  */
 public interface ControllerMessage extends ControlMessage {}

@@ -234,9 +234,10 @@ final class WriterCore {
 
   /**
    * Stops writing or the election, so that a replaced writer can return without waiting for a
-   * timeout.
+   * timeout. The next controller on this node is a new one, which does not wait for a successor.
    */
   void resign() {
+    replaced = false;
     String reason = "this node has resigned as writer";
     Phase before = phase;
     phase = new Idle();

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.ritsem.broker.liveness.ClusterRoles;
+import dev.ritsem.broker.liveness.membership.ControllerHost;
 import dev.ritsem.broker.liveness.membership.MembershipTimings;
 import dev.ritsem.broker.metadata.publishing.ControlMessageSerializer;
 import java.util.ArrayList;
@@ -56,9 +57,8 @@ public final class ClusterAkkaConfig {
 
   /**
    * Membership. In a network partition the side without a majority of the voters is downed.
-   * Unstable members are not downed, because partition leadership does not depend on membership.
-   * The controller's singleton starts without a safety margin after its previous node was removed,
-   * because the quorum journal fences the old one.
+   * Unstable members are not downed, because partition leadership does not depend on membership. A
+   * removal needs no safety margin, because the quorum journal fences a former controller.
    */
   private static final String MEMBERSHIP =
       """
@@ -74,8 +74,6 @@ public final class ClusterAkkaConfig {
           run-coordinated-shutdown-when-down = on
           # Unused, because there is only one data center.
           multi-data-center.failure-detector.heartbeat-interval = 1 h
-          singleton { hand-over-retry-interval = 200 ms, min-number-of-hand-over-retries = 20 }
-          singleton-proxy.singleton-identification-interval = 200 ms
         }
         coordinated-shutdown.phases {
           before-service-unbind.timeout = 30 s
@@ -116,7 +114,8 @@ public final class ClusterAkkaConfig {
 
   /** The serialization of all messages between nodes. */
   public static final Config MESSAGES =
-      ControlMessageSerializer.config(ClusterFormation.Message.class);
+      ControlMessageSerializer.config(
+          ClusterFormation.Message.class, ControllerHost.HostMessage.class);
 
   private ClusterAkkaConfig() {}
 

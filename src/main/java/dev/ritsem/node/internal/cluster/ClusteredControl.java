@@ -24,6 +24,7 @@ import dev.ritsem.broker.liveness.ClusterTimings;
 import dev.ritsem.broker.liveness.ControllerSingleton;
 import dev.ritsem.broker.liveness.VoterCandidates;
 import dev.ritsem.broker.liveness.VoterPolicy;
+import dev.ritsem.broker.liveness.membership.ControllerHost;
 import dev.ritsem.broker.liveness.membership.DowningByMajority;
 import dev.ritsem.broker.liveness.membership.LastToLeave;
 import dev.ritsem.broker.liveness.membership.RemovalNotice;
@@ -246,7 +247,7 @@ public final class ClusteredControl implements NodeControl {
         new NamedVoters(
             parts.images(), journal, new KnownVoters(parts.disk(), parts.settings()), blockingIo);
     ActorRef<ControllerMessage> singleton =
-        ControllerSingleton.start(system, controllerParts(timings, members));
+        ControllerHost.start(system, controllerParts(timings, members));
     this.controller = new ControllerProxy(singleton.narrow(), system, parts.images());
     ImageFollower follower = ImageFollower.start(system, followerParts(singleton, timings));
     this.session =

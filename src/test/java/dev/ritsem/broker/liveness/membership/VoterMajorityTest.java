@@ -32,6 +32,7 @@ class VoterMajorityTest {
 
   private static final UniqueAddress FIFTH = address(5);
 
+  private static final int STABLE_MS = 1_000;
   private static final int TIMEOUT_MS = 60_000;
 
   /** Empty until they are known. */
@@ -39,13 +40,10 @@ class VoterMajorityTest {
 
   private final ManualClock clock = new ManualClock(0);
   private final Set<Address> ended = new HashSet<>();
+  private final Set<UniqueAddress> lost = new HashSet<>();
   private final VoterMajority majority =
       new VoterMajority(
-          "default",
-          SELF,
-          DowningByMajority.ROLES,
-          () -> voters,
-          new DowningDelay(SELF, Duration.ofMillis(TIMEOUT_MS), ended::contains, clock::nanoTime));
+          "default", SELF, DowningByMajority.ROLES, () -> voters, delay(SELF, TIMEOUT_MS));
 
   @BeforeEach
   void join() {
@@ -294,21 +292,27 @@ class VoterMajorityTest {
   }
 
   @Test
-  void theControllersNodeIsDownedAtOnce() {
-    majority.add(withAge(broker(FOURTH), -1));
+  void theOldestVoterIsLostAfterASecondButRemainsAMember() {
     miss(SECOND);
-    assertThat(downedNow()).isEmpty();
-
     majority.addUnreachable(withAge(member(SECOND, MemberStatus.up()), 0));
-    assertThat(downedNow()).containsExactly(SECOND);
+    clock.advanceMs(STABLE_MS - 1);
+    assertThat(downedNow()).isEmpty();
+    assertThat(lost).isEmpty();
+
+    clock.advanceMs(1);
+    assertThat(downedNow()).isEmpty();
+    assertThat(lost).containsExactly(SECOND);
   }
 
   @Test
-  void theOldestMemberGetsTimeIfItDoesNotVote() {
-    majority.addUnreachable(withAge(broker(FOURTH), 0));
-    majority.setReachability(Reachability.empty().unreachable(SELF, FOURTH));
+  void noMemberIsLostWhileTheReportsChange() {
+    miss(SECOND);
+    clock.advanceMs(STABLE_MS);
+    majority.setReachability(
+        Reachability.empty().unreachable(SELF, SECOND).unreachable(THIRD, SECOND));
 
     assertThat(downedNow()).isEmpty();
+    assertThat(lost).isEmpty();
   }
 
   @Test
@@ -318,18 +322,17 @@ class VoterMajorityTest {
     majority.setReachability(
         Reachability.empty().unreachable(SELF, SECOND).unreachable(SELF, THIRD));
 
+    clock.advanceMs(STABLE_MS);
+
     assertThat(downedNow()).containsExactly(SELF);
+    assertThat(lost).as("it appoints no controller").isEmpty();
   }
 
   @Test
   void aLeavingVoterStillCountsForTheMajority() {
     VoterMajority ofSecond =
         new VoterMajority(
-            "default",
-            SECOND,
-            DowningByMajority.ROLES,
-            () -> voters,
-            new DowningDelay(SECOND, Duration.ZERO, ended::contains, clock::nanoTime));
+            "default", SECOND, DowningByMajority.ROLES, () -> voters, delay(SECOND, 0));
     ofSecond.add(member(SECOND, MemberStatus.up()));
     ofSecond.add(member(THIRD, MemberStatus.leaving()));
     ofSecond.addUnreachable(member(SELF, MemberStatus.up()));
@@ -368,6 +371,16 @@ class VoterMajorityTest {
             .unreachable(SECOND, SELF));
 
     assertThat(downedNow()).isEmpty();
+  }
+
+  private DowningDelay delay(UniqueAddress self, int timeoutMs) {
+    return new DowningDelay(
+        self,
+        Duration.ofMillis(STABLE_MS),
+        Duration.ofMillis(timeoutMs),
+        ended::contains,
+        lost::addAll,
+        clock::nanoTime);
   }
 
   /** The members that the resolver would down at its next tick. */

@@ -62,6 +62,7 @@ class ConcurrencyRules {
           "client/internal/diagnostics/ConnectorReader",
           "client/internal/diagnostics/LagTrend",
           "wire/registryclient/KnownSchemas",
+          "wire/schema/SchemaCache",
           "service/console/RecentSamples",
           "service/console/Refreshed",
           "service/rest/consume/MatchingTopics",

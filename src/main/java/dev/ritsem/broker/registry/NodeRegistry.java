@@ -104,6 +104,10 @@ public final class NodeRegistry {
     this.recent = new RecentReplies(parts.sizeMax() / RECENT_PART, parts.clock());
   }
 
+  Clock clock() {
+    return parts.clock();
+  }
+
   /** What the registry can do. The table is made when it is first needed. */
   public List<RegistryOperation> operations() {
     return operations.get();

@@ -81,7 +81,7 @@ final class PayloadReader {
   PayloadReader(NodeRegistry registry, Clock clock, long schemasBytesMax) {
     this.registry = registry;
     this.clock = clock;
-    this.schemas = new SchemaCache<>(schemasBytesMax);
+    this.schemas = new SchemaCache<>(schemasBytesMax, registry.clock());
     this.valueBytesMax =
         (int) Math.min(Integer.MAX_VALUE, Math.max(VALUE_BYTES_MIN, schemasBytesMax / VALUE_PART));
   }
@@ -149,10 +149,10 @@ final class PayloadReader {
                 ValidationReads.call(ValidationReads.CONTENT, Map.of(), Stream.of(schema)),
                 client,
                 owner)
-            .thenApplyAsync(reply -> parse(schema, RemoteRegistry.read(reply)), place);
+            .thenApplyAsync(reply -> parse(schema, RemoteRegistry.read(reply), owner), place);
   }
 
-  private Known parse(NamedSchema schema, JsonNode content) {
+  private Known parse(NamedSchema schema, JsonNode content, String owner) {
     List<ReferencedSchema> references = new ArrayList<>();
     content
         .path(ValidationReads.REFERENCES)
@@ -168,7 +168,7 @@ final class PayloadReader {
               content.path(ValidationReads.GUID).asText(),
               parsed,
               type.weight(parsed, text, references));
-      schemas.add(schema, known, known.length());
+      schemas.add(owner, schema, known, known.length());
       return known;
     } catch (InvalidSchemaException e) {
       throw new BatchRejected(

@@ -119,7 +119,7 @@ final class KnownSchemas {
       Duration wait,
       Clock clock) {
     this.sources = sources;
-    this.schemas = new SchemaCache<>(bytesMax);
+    this.schemas = new SchemaCache<>(bytesMax, clock);
     this.reading = FairExecutor.inOrder(reading, THREADS);
     this.wait = wait;
     this.clock = clock;
@@ -213,7 +213,7 @@ final class KnownSchemas {
         done.addAll(backlog.wanted.values());
         backlog.wanted.clear();
       } else {
-        keep(id, schema);
+        keep(backlog.account, id, schema);
         done.add(Objects.requireNonNull(backlog.wanted.remove(id)));
       }
       backlog.isReading = false;
@@ -223,10 +223,10 @@ final class KnownSchemas {
   }
 
   /** A schema that was read for another account meanwhile stays. */
-  private synchronized void keep(int id, Schema schema) {
+  private synchronized void keep(String account, int id, Schema schema) {
     Schema known = schemas.find(id);
     if (known == null || known.parsed() == null) {
-      schemas.add(id, schema, schema.length());
+      schemas.add(account, id, schema, schema.length());
     }
   }
 

@@ -151,6 +151,27 @@ class SchemaDecoderTest {
                 + "\"tags\":{\"weight\":1.5},\"notes\":[\"a\",\"ß\"],\"state\":\"PAID\"}");
   }
 
+  @Test
+  void largeSchemasOfOneAccountDoNotEvictThoseOfAnother() {
+    for (long length : List.of(CACHE_BYTES / 100L, 10L * CACHE_BYTES)) {
+      SchemaDecoder all =
+          decoder(
+              id -> new SchemaLookup.Parsed(anyJson().schema(), id == 1 ? 4 : length),
+              Runnable::run,
+              Duration.ofMinutes(1),
+              new ManualClock(0));
+      assertThat(decode(all.forAccount("ada"), value(1, '7')).json()).isEqualTo("7");
+
+      for (int id = 2; id < 20; id++) {
+        assertThat(decode(all.forAccount("eve"), value(id, '7')).json()).isEqualTo("7");
+      }
+
+      Set<Integer> missing = new HashSet<>();
+      all.forAccount("ada").decode(ByteBuffer.wrap(value(1, '7')), missing);
+      assertThat(missing).isEmpty();
+    }
+  }
+
   private static SchemaLookup.Parsed anyJson() {
     try {
       return new SchemaLookup.Parsed(SchemaType.JSON.parse("true", List.of()), 4);

@@ -2,13 +2,15 @@ package dev.ritsem.wire.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.testing.ManualClock;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SchemaCacheTest {
-  private final SchemaCache<Integer, String> cache = new SchemaCache<>(1_000_000);
+  private final ManualClock clock = new ManualClock(0);
+  private final SchemaCache<Integer, String> cache = new SchemaCache<>(1_000_000, clock);
   private final long third = cache.charactersMax() / 3;
 
   @Test
@@ -63,29 +65,56 @@ class SchemaCacheTest {
 
   @Test
   void theLeastRecentlyUsedMakesRoom() {
-    cache.add(1, "first", third);
-    cache.add(2, "second", third);
+    cache.add("ada", 1, "first", third);
+    cache.add("ada", 2, "second", third);
     assertThat(cache.find(1)).isEqualTo("first");
 
-    cache.add(3, "third", third);
+    cache.add("ada", 3, "third", third);
 
     assertThat(cache.find(2)).isNull();
     assertThat(cache.find(1)).isEqualTo("first");
   }
 
   @Test
+  void aSchemaThatIsTooLargeIsEvictedForTheNextOne() {
+    cache.add("ada", 1, "small", 1);
+    cache.add("eve", 2, "large", 4 * third);
+    assertThat(cache.find(2)).isEqualTo("large");
+
+    cache.add("bob", 3, "larger", 5 * third);
+
+    assertThat(cache.find(1)).isEqualTo("small");
+    assertThat(cache.find(2)).isNull();
+    assertThat(cache.find(3)).isEqualTo("larger");
+  }
+
+  @Test
+  void idleSchemasMakeRoomForTheHeaviestAccount() {
+    cache.add("ada", 1, "idle", third);
+    cache.add("eve", 2, "in use", 1);
+    clock.advanceMs(SchemaCache.IDLE_NANOS / 1_000_000);
+    assertThat(cache.find(2)).isNotNull();
+
+    cache.add("bob", 3, "key", third);
+    cache.add("bob", 4, "value", third);
+
+    assertThat(cache.find(1)).isNull();
+    assertThat(List.of(2, 3, 4)).allMatch(id -> cache.find(id) != null);
+  }
+
+  @Test
   void aReplacedSchemaCountsOnce() {
-    cache.add(1, "first", third);
-    cache.add(2, "second", third);
-    cache.add(2, "again", third);
+    cache.add("ada", 1, "first", third);
+    cache.add("ada", 2, "second", third);
+    cache.add("ada", 2, "again", third);
 
     assertThat(cache.find(1)).isEqualTo("first");
   }
 
   @Test
   void oneThatIsTooLargeStaysAlone() {
-    cache.add(1, "small", 1);
-    cache.add(2, "large", 4 * third);
+    cache.add("ada", 1, "small", 1);
+    cache.add("ada", 2, "large", 4 * third);
 
     assertThat(cache.find(1)).isNull();
     assertThat(cache.find(2)).isEqualTo("large");

@@ -5,9 +5,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the memory budget with the large buffers of one operation on batches. An {@link
- * OperationLimit} bounds each of them, but not how many threads have one at once. Buffers of an
- * ordinary size cost nothing and are never refused. For one thread at a time; does not block.
+ * Charges the memory budget with the large buffers of one operation on batches or schemas. An
+ * {@link OperationLimit} bounds each of them, but not how many threads have one at once. Buffers of
+ * an ordinary size cost nothing and are never refused. For one thread at a time; does not block.
  */
 public final class PeakMemory implements AutoCloseable {
   /** The largest buffer that is not charged. */
@@ -22,15 +22,26 @@ public final class PeakMemory implements AutoCloseable {
     /** A batch that is compressed again. */
     REWRITTEN,
     /** A record as text and as JSON. */
-    SHOWN
+    SHOWN,
+    /** A parsed schema. */
+    SCHEMA,
+    /** A second one, which it is compared with. */
+    OTHER_SCHEMA,
+    /** What their comparison remembers. */
+    COMPARISON;
+
+    /** Schemas can take more than a quarter of the heap, so they never exceed the budget. */
+    private boolean isOfSchemas() {
+      return this == SCHEMA || this == OTHER_SCHEMA || this == COMPARISON;
+    }
   }
 
   /** Other operations hold too much at the moment. This one should end, and be tried again. */
   public static final class NoMemoryNow extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private NoMemoryNow() {
-      super("The broker has no memory for another large batch at the moment", null, false, false);
+    private NoMemoryNow(String what) {
+      super("The broker has no memory for " + what + " at the moment", null, false, false);
     }
   }
 
@@ -71,9 +82,11 @@ public final class PeakMemory implements AutoCloseable {
       // Asks anew for the sum: many must not begin small and then grow together, and an operation
       // must not be refused for what it holds itself.
       close();
-      claim = budget.tryPin(account, wanted.values().stream().mapToLong(Long::longValue).sum());
+      long sum = wanted.values().stream().mapToLong(Long::longValue).sum();
+      claim =
+          kind.isOfSchemas() ? budget.tryPinIfItFits(account, sum) : budget.tryPin(account, sum);
       if (claim == null) {
-        throw new NoMemoryNow();
+        throw new NoMemoryNow(kind.isOfSchemas() ? "such a large schema" : "another large batch");
       }
       largest = wanted;
     }
@@ -90,7 +103,7 @@ public final class PeakMemory implements AutoCloseable {
     if (budget != null && claim == null) {
       SharedBudget<String>.Claim probe = budget.tryPin(account, 0);
       if (probe == null) {
-        throw new NoMemoryNow();
+        throw new NoMemoryNow("another large batch");
       }
       probe.release();
     }

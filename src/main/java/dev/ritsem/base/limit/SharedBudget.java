@@ -203,6 +203,15 @@ public final class SharedBudget<K> {
    * have a reserve, which the others cannot use up.
    */
   public @Nullable Claim tryPin(K owner, long amount) {
+    return tryPin(owner, amount, 0);
+  }
+
+  /** Like {@link #tryPin}, but the claim itself must fit into the three quarters or the reserve. */
+  @Nullable Claim tryPinIfItFits(K owner, long amount) {
+    return tryPin(owner, amount, amount);
+  }
+
+  private @Nullable Claim tryPin(K owner, long amount, long mustFit) {
     Claim claim = pin(owner, 0);
     change(
         () -> {
@@ -211,7 +220,7 @@ public final class SharedBudget<K> {
           long quarter = limit / UNPINNED_PART;
           long counted = pinned - backgroundExcess();
           boolean fitsOwner = own < limit / 2 && (own <= little() || own + amount <= limit);
-          if (fitsOwner && counted < limit - quarter) {
+          if (fitsOwner && counted + mustFit < limit - quarter) {
             claim.set(owner, Math.max(1, amount));
           } else if (own + amount <= little() && pinnedInReserve + amount <= reserve()) {
             claim.ofReserve = amount;

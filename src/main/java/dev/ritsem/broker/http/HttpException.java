@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import dev.ritsem.base.ShellWords;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.List;
@@ -122,6 +123,9 @@ public final class HttpException extends RuntimeException {
     }
     if (cause instanceof RejectedExecutionException) {
       return new HttpException(UNAVAILABLE, "the node is busy or stopping");
+    }
+    if (cause instanceof PeakMemory.NoMemoryNow) {
+      return new HttpException(UNAVAILABLE, String.valueOf(cause.getMessage()));
     }
     if (cause instanceof TimeoutException) {
       return new HttpException(

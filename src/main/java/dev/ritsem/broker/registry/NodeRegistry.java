@@ -8,6 +8,8 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.Lazy;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.Timers;
@@ -94,6 +96,7 @@ public final class NodeRegistry {
       BrokerClient brokers,
       Clock clock,
       Timers timers,
+      MemoryBudget memory,
       long sizeMax) {}
 
   public NodeRegistry(Parts parts) {
@@ -211,6 +214,9 @@ public final class NodeRegistry {
     if (cause instanceof RegistryException fault) {
       return CompletableFuture.completedFuture(RegistryReply.of(fault));
     }
+    if (cause instanceof PeakMemory.NoMemoryNow) {
+      return CompletableFuture.completedFuture(RegistryReply.of(RegistryException.noMemory()));
+    }
     if (!(cause instanceof WireException)) {
       log.error("A request to the schema registry failed", cause);
     }
@@ -312,14 +318,36 @@ public final class NodeRegistry {
       RegistryCall call,
       RegistryOperation operation,
       Caller caller) {
+    PeakMemory memory = newPeakMemory(caller.payer());
+    // No parsed schema outlasts a task, so nothing is held while the call waits.
+    Executor workers =
+        task ->
+            workers(caller)
+                .execute(
+                    () -> {
+                      try (memory) {
+                        task.run();
+                      }
+                    });
     // One stage: a second would run on the calling event loop if the first had already completed.
     return state.thenComposeAsync(
-        loaded -> operation.answer().apply(session(call, operation, caller, loaded)),
-        workers(caller));
+        loaded ->
+            operation.answer().apply(session(call, operation, caller, loaded, workers, memory)),
+        workers);
+  }
+
+  /** For the schemas that are parsed for an account. */
+  PeakMemory newPeakMemory(String account) {
+    return new PeakMemory(parts.memory().transients(), account);
   }
 
   private RegistrySession session(
-      RegistryCall call, RegistryOperation operation, Caller caller, RegistryState state) {
+      RegistryCall call,
+      RegistryOperation operation,
+      Caller caller,
+      RegistryState state,
+      Executor workers,
+      PeakMemory memory) {
     return new RegistrySession(
         call,
         new SubjectPermissions(caller.user()),
@@ -331,7 +359,8 @@ public final class NodeRegistry {
             return NodeRegistry.this.decide(decide, operation.isRepeatable());
           }
         },
-        workers(caller),
+        workers,
+        memory,
         parts.sizeMax(),
         new CallDeadline(parts.clock()));
   }

@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -160,9 +161,9 @@ final class PayloadReader {
         .forEachRemaining(
             one -> references.add(new ReferencedSchema(one.getKey(), one.getValue().asText())));
     String text = content.path(ValidationReads.TEXT).asText();
-    try {
+    try (PeakMemory memory = registry.newPeakMemory(owner)) {
       SchemaType type = SchemaType.valueOf(content.path(ValidationReads.TYPE).asText());
-      ParsedSchema parsed = type.parse(text, references);
+      ParsedSchema parsed = type.parse(text, references, memory, PeakMemory.Buffer.SCHEMA);
       Known known =
           new Known(
               content.path(ValidationReads.GUID).asText(),

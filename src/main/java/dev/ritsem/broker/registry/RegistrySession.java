@@ -1,5 +1,6 @@
 package dev.ritsem.broker.registry;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -11,6 +12,7 @@ import java.util.function.Function;
  * @param state when the call began; all of it is stored
  * @param writer changes the state
  * @param workers run what takes longer
+ * @param memory of parsed schemas; released after each task of the workers
  * @param sizeMax of the whole registry, in bytes
  */
 record RegistrySession(
@@ -19,6 +21,7 @@ record RegistrySession(
     RegistryState state,
     RegistryWriter writer,
     Executor workers,
+    PeakMemory memory,
     long sizeMax,
     CallDeadline deadline) {
   /** The same with the state of now. */
@@ -26,7 +29,9 @@ record RegistrySession(
     return writer
         .decide(RegistryDecision::of)
         .thenApplyAsync(
-            now -> new RegistrySession(call, permissions, now, writer, workers, sizeMax, deadline),
+            now ->
+                new RegistrySession(
+                    call, permissions, now, writer, workers, memory, sizeMax, deadline),
             workers);
   }
 
@@ -40,6 +45,10 @@ record RegistrySession(
 
   RegistryMemoryLimit limit() {
     return new RegistryMemoryLimit(sizeMax, JsonFragment.ofText(permissions.access().account()));
+  }
+
+  SchemaReader reader() {
+    return new SchemaReader(state, memory);
   }
 
   SubjectRules rules(String subject) {

@@ -106,8 +106,8 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
         version);
   }
 
-  ParsedSchema read(RegistryState state) {
-    return new SchemaReader(state).read(SubjectName.of(subject).context(), content);
+  ParsedSchema read(SchemaReader reader) {
+    return reader.readProposed(SubjectName.of(subject).context(), content);
   }
 
   /** The content in the form in which it is stored and compared. */

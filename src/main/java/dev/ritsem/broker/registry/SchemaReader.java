@@ -1,6 +1,7 @@
 package dev.ritsem.broker.registry;
 
 import dev.ritsem.base.LetterCase;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.schema.InvalidSchemaException;
 import dev.ritsem.wire.schema.ParsedSchema;
@@ -17,15 +18,25 @@ import java.util.stream.Stream;
  * Reads schemas with those that they use. May take long, so it does not run on an event loop.
  *
  * @param state has the schemas that are used
+ * @param memory is charged with one proposed and one stored schema at a time
  */
-record SchemaReader(RegistryState state) {
+record SchemaReader(RegistryState state, PeakMemory memory) {
   /**
-   * Reads a schema.
+   * Reads a stored schema.
    *
    * @param context of its subject
    * @throws RegistryException if it is not valid
    */
   ParsedSchema read(String context, SchemaContent content) {
+    return read(context, content, PeakMemory.Buffer.OTHER_SCHEMA);
+  }
+
+  /** The same for the schema that a client has sent. */
+  ParsedSchema readProposed(String context, SchemaContent content) {
+    return read(context, content, PeakMemory.Buffer.SCHEMA);
+  }
+
+  private ParsedSchema read(String context, SchemaContent content, PeakMemory.Buffer kind) {
     SchemaType type =
         Stream.of(SchemaType.values())
             .filter(one -> one.name().equals(LetterCase.upper(content.type())))
@@ -37,7 +48,7 @@ record SchemaReader(RegistryState state) {
                             .formatted(content.type(), List.of(SchemaType.values()))));
     List<ReferencedSchema> references = references(context, content);
     try {
-      return type.parse(content.text(), references);
+      return type.parse(content.text(), references, memory, kind);
     } catch (InvalidSchemaException e) {
       throw RegistryException.badSchema(String.valueOf(e.getMessage()));
     }

@@ -207,7 +207,7 @@ final class SchemaReads {
       return session
           .call()
           .parameter(FORMAT)
-          .map(format -> new SchemaReader(session.state()).read(context, content).text(format))
+          .map(format -> session.reader().read(context, content).text(format))
           .orElse(content.text());
     } catch (SchemaLimitException e) {
       throw RegistryException.badSchema(String.valueOf(e.getMessage()));

@@ -118,7 +118,7 @@ final class SchemaWrites {
     SchemaProposal proposal = SchemaProposal.of(session);
     SubjectRules rules = session.rules(proposal.subject());
     rules.requireChanges();
-    ParsedSchema parsed = proposal.read(session.state());
+    ParsedSchema parsed = proposal.read(session.reader());
     boolean normalize = session.call().isSet(NORMALIZE) || rules.normalizes();
     boolean imports = rules.mode() == RegistryMode.IMPORT;
     // Completing also checks the size of metadata and rules.
@@ -146,8 +146,7 @@ final class SchemaWrites {
         checkNew(session, parsed, comparison);
       }
     }
-    new SchemaReader(session.state())
-        .checkWeight(SubjectName.of(proposal.subject()).context(), content, parsed);
+    session.reader().checkWeight(SubjectName.of(proposal.subject()).context(), content, parsed);
     Registration registration =
         new Registration(
             proposal.subject(),
@@ -184,7 +183,7 @@ final class SchemaWrites {
     if (known == null) {
       return content;
     }
-    ParsedSchema other = new SchemaReader(session.state()).read(context, known.content());
+    ParsedSchema other = session.reader().read(context, known.content());
     SchemaContent respelled =
         new SchemaProposal(proposal.subject(), known.content(), 0, 0).stored(other, normalize);
     return respelled.equals(content) ? known.content() : content;
@@ -223,7 +222,7 @@ final class SchemaWrites {
     }
     boolean normalize =
         session.call().isSet(NORMALIZE) || session.rules(proposal.subject()).normalizes();
-    return new VersionSearch(session, proposal, proposal.read(session.state()), normalize)
+    return new VersionSearch(session, proposal, proposal.read(session.reader()), normalize)
         .find(withDeleted)
         .map(version -> RegistryReply.json(SchemaReads.view(session, version)))
         .orElseThrow(
@@ -262,7 +261,7 @@ final class SchemaWrites {
   private static RegistryReply compatible(RegistrySession session, Comparison comparison) {
     SchemaProposal proposal = SchemaProposal.of(session);
     session.permissions().requireRead(proposal.subject());
-    List<String> problems = problems(session, proposal.read(session.state()), comparison);
+    List<String> problems = problems(session, proposal.read(session.reader()), comparison);
     ObjectNode reply =
         JsonNodeFactory.instance.objectNode().put("is_compatible", problems.isEmpty());
     if (session.call().isSet("verbose")) {
@@ -273,7 +272,7 @@ final class SchemaWrites {
 
   private static List<String> problems(
       RegistrySession session, ParsedSchema parsed, Comparison comparison) {
-    SchemaReader reader = new SchemaReader(session.state());
+    SchemaReader reader = session.reader();
     NavigableMap<Integer, Supplier<ParsedSchema>> versions = new TreeMap<>();
     for (SchemaVersion one : comparison.versions()) {
       versions.put(
@@ -283,6 +282,6 @@ final class SchemaWrites {
             return reader.read(one);
           });
     }
-    return comparison.level().problems(parsed, versions, comparison.policy());
+    return comparison.level().problems(parsed, versions, comparison.policy(), session.memory());
   }
 }

@@ -141,7 +141,8 @@ final class ValidationReads {
             .put(TEXT, found.content().text())
             .put(GUID, found.guid().toString());
     ObjectNode references = view.putObject(REFERENCES);
-    new SchemaReader(session.state())
+    session
+        .reader()
         .references(SubjectName.DEFAULT_CONTEXT, found.content())
         .forEach(reference -> references.put(reference.name(), reference.text()));
     return RegistryReply.json(view);

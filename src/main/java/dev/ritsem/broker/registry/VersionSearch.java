@@ -58,8 +58,7 @@ record VersionSearch(
     }
     session.deadline().check();
     try {
-      return parsed.standsFor(
-          new SchemaReader(session.state()).read(version), normalize, sameReferences);
+      return parsed.standsFor(session.reader().read(version), normalize, sameReferences);
     } catch (RegistryException | SchemaLimitException e) {
       // A text that cannot be read or normalized is another one.
       return false;

@@ -97,6 +97,7 @@ final class RestRoutes {
             new SchemaEncoder(
                 user ->
                     new RemoteRegistry(node.brokersOf(user, RestService.CLIENT_ID), node.nodeId()),
+                node.memory(),
                 node.clock()),
             quotas,
             memory);

@@ -3,6 +3,7 @@ package dev.ritsem.wire.registryclient;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaCache;
@@ -185,6 +186,8 @@ final class KnownSchemas {
       return new Schema(read.schema(), "", 0, read.length(), false);
     } catch (FileNotFoundException e) {
       return failed(reason(e), false);
+    } catch (PeakMemory.NoMemoryNow e) {
+      return failed(reason(e), true);
     } catch (RuntimeException | Error e) {
       HeapExhaustion.report(e);
       return failed("the schema cannot be used: " + reason(e), false);

@@ -189,6 +189,13 @@ public final class RegistryException extends RuntimeException {
         "The registry has too many pending requests, in total or from this user; try again.");
   }
 
+  public static RegistryException noMemory() {
+    return new RegistryException(
+        TOO_MANY,
+        TOO_MANY,
+        "The node has no memory for such large schemas at the moment; try again, or increase its heap.");
+  }
+
   public static RegistryException notStored(String reason) {
     return new RegistryException(FAILED, 50001, reason);
   }

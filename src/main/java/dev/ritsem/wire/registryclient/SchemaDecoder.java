@@ -6,7 +6,9 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.UntrustedJson;
@@ -113,10 +115,16 @@ public final class SchemaDecoder {
       boolean certain,
       Duration wait,
       long cacheBytes,
+      MemoryBudget budget,
       Clock clock) {
     return new SchemaDecoder(
         new KnownSchemas(
-            account -> registries.apply(account)::read,
+            account ->
+                id -> {
+                  try (PeakMemory memory = new PeakMemory(budget.transients(), account)) {
+                    return registries.apply(account).read(id, memory);
+                  }
+                },
             cacheBytes,
             IdleThreads.of("ritsem-schemas", KnownSchemas.THREADS),
             wait,
@@ -131,23 +139,27 @@ public final class SchemaDecoder {
    * @throws SettingsException if they cannot be used
    */
   public static Optional<SchemaDecoder> of(
-      Map<String, String> properties, long cacheBytes, Clock clock) {
-    return of(properties, WAIT, cacheBytes, clock);
+      Map<String, String> properties, long cacheBytes, MemoryBudget budget, Clock clock) {
+    return of(properties, WAIT, cacheBytes, budget, clock);
   }
 
   /**
-   * As {@link #of(Map, long, Clock)}.
+   * As {@link #of(Map, long, MemoryBudget, Clock)}.
    *
    * @param wait how long readers wait for schemas that they see for the first time
    */
   public static Optional<SchemaDecoder> of(
-      Map<String, String> properties, Duration wait, long cacheBytes, Clock clock) {
+      Map<String, String> properties,
+      Duration wait,
+      long cacheBytes,
+      MemoryBudget budget,
+      Clock clock) {
     if (properties.getOrDefault(SchemaSettings.URL_NAME, "").isBlank()) {
       return Optional.empty();
     }
     try {
       SchemaLookup registry = new RegistryClient(properties);
-      return Optional.of(of(account -> registry, true, wait, cacheBytes, clock));
+      return Optional.of(of(account -> registry, true, wait, cacheBytes, budget, clock));
     } catch (KafkaException e) {
       throw new SettingsException(
           "Invalid TLS settings for the schema registry: " + e.getMessage(), e);
@@ -160,9 +172,14 @@ public final class SchemaDecoder {
    * @param wait how long readers wait for schemas that they see for the first time
    */
   public static SchemaDecoder of(
-      RemoteRegistry registry, Duration wait, long cacheBytes, Clock clock) {
+      RemoteRegistry registry, Duration wait, long cacheBytes, MemoryBudget budget, Clock clock) {
     return of(
-        account -> new ClusterLookup(registry.paidBy(account)), false, wait, cacheBytes, clock);
+        account -> new ClusterLookup(registry.paidBy(account)),
+        false,
+        wait,
+        cacheBytes,
+        budget,
+        clock);
   }
 
   /**

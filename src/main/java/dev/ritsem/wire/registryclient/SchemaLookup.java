@@ -2,6 +2,7 @@ package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.schema.InvalidSchemaException;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.ReferencedSchema;
@@ -36,9 +37,10 @@ public interface SchemaLookup {
    *
    * @throws FileNotFoundException if the registry does not have it
    * @throws IOException if no registry responds
+   * @throws PeakMemory.NoMemoryNow if the memory budget has no room for it
    * @throws RuntimeException if the schema is not valid
    */
-  default Parsed read(int id) throws IOException, InterruptedException {
+  default Parsed read(int id, PeakMemory memory) throws IOException, InterruptedException {
     JsonNode schema = withId(id);
     // Values of JSON Schema can be read without it.
     return schema.path("schemaType").asText().equals(SchemaType.JSON.name())
@@ -46,12 +48,14 @@ public interface SchemaLookup {
             JsonNodeFactory.instance
                 .objectNode()
                 .put("schemaType", SchemaType.JSON.name())
-                .put("schema", "true"))
-        : parse(schema);
+                .put("schema", "true"),
+            memory)
+        : parse(schema, memory);
   }
 
   /** Reads the schemas that a schema uses, and itself; fails in the same ways. */
-  default Parsed parse(JsonNode schema) throws IOException, InterruptedException {
+  default Parsed parse(JsonNode schema, PeakMemory memory)
+      throws IOException, InterruptedException {
     String name = schema.path("schemaType").asText("AVRO");
     SchemaType type =
         Stream.of(SchemaType.values())
@@ -61,7 +65,7 @@ public interface SchemaLookup {
     List<ReferencedSchema> used = ReferenceWalk.usedBy(schema, this);
     String text = schema.path("schema").asText();
     try {
-      ParsedSchema parsed = type.parse(text, used);
+      ParsedSchema parsed = type.parse(text, used, memory, PeakMemory.Buffer.SCHEMA);
       return new Parsed(parsed, type.weight(parsed, text, used));
     } catch (InvalidSchemaException e) {
       throw new IllegalArgumentException(e.getMessage(), e);

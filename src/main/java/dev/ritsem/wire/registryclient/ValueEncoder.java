@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.LimitedJson;
 import dev.ritsem.wire.schema.ParsedSchema;
@@ -51,16 +52,23 @@ public record ValueEncoder(int id, ParsedSchema schema) {
    * With the latest schema of the values of a topic; empty if the registry has none.
    *
    * @param threads wait for the registry
+   * @param memory is charged while the schema is parsed
    */
   public static CompletionStage<Optional<ValueEncoder>> ofValues(
-      String topic, RemoteRegistry registry, Executor threads) {
+      String topic, RemoteRegistry registry, Executor threads, PeakMemory memory) {
     return registry
         .call(
             "GET /subjects/{subject}/versions/{version}",
             Map.of("subject", topic + "-value", "version", "latest"),
             Map.of(),
             NullNode.instance)
-        .thenApplyAsync(latest -> Optional.of(read(latest, registry)), threads)
+        .thenApplyAsync(
+            latest -> {
+              try (memory) {
+                return Optional.of(read(latest, registry, memory));
+              }
+            },
+            threads)
         .handle(
             (found, failure) ->
                 failure != null
@@ -80,10 +88,10 @@ public record ValueEncoder(int id, ParsedSchema schema) {
    * @throws IllegalArgumentException if it is not valid
    * @throws UncheckedIOException if a reference cannot be read
    */
-  public static ValueEncoder read(JsonNode schema, RemoteRegistry registry) {
+  public static ValueEncoder read(JsonNode schema, RemoteRegistry registry, PeakMemory memory) {
     try {
       return new ValueEncoder(
-          schema.path("id").asInt(), new ClusterLookup(registry).parse(schema).schema());
+          schema.path("id").asInt(), new ClusterLookup(registry).parse(schema, memory).schema());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.schema;
 
+import dev.ritsem.base.limit.PeakMemory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class AvroComparison {
   private static final int STEPS_MAX = 500_000;
+
+  /** What is remembered of two records that were compared. */
+  private static final int PAIR_BYTES = 32;
 
   /** The symbols and aliases that count as one step. */
   private static final int NAMES_PER_STEP = 16;
@@ -58,14 +62,17 @@ final class AvroComparison {
   private final IdentityHashMap<Schema, Map<String, List<Schema>>> branches =
       new IdentityHashMap<>();
 
+  private final SchemaMemory memory;
   private int steps;
   private int depth;
 
-  private AvroComparison() {}
+  private AvroComparison(PeakMemory peak) {
+    this.memory = new SchemaMemory(peak, PeakMemory.Buffer.COMPARISON);
+  }
 
   /** One sentence for each problem. */
-  static List<String> problems(Schema reader, Schema writer) {
-    AvroComparison comparison = new AvroComparison();
+  static List<String> problems(Schema reader, Schema writer, PeakMemory memory) {
+    AvroComparison comparison = new AvroComparison(memory);
     try {
       comparison.canRead(reader, writer, ValuePlace.ROOT);
     } catch (SchemaLimitException e) {
@@ -207,6 +214,7 @@ final class AvroComparison {
     if (known != null) {
       return known || problem(place, "has the same incompatibility as reported elsewhere");
     }
+    memory.add(PAIR_BYTES);
     int begun = readable.size();
     readable.add(new Entry(ofReader, writer));
     boolean canRead = true;

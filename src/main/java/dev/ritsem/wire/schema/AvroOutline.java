@@ -38,9 +38,13 @@ final class AvroOutline {
   /** The levels of each named type; 0 for those that are being read. */
   private final Map<String, Integer> heights = new HashMap<>();
 
-  private final SchemaNames names = new SchemaNames();
+  private final SchemaNames names;
   private long types;
   private long fixedBytesMax;
+
+  AvroOutline(SchemaMemory memory) {
+    this.names = new SchemaNames(memory);
+  }
 
   /**
    * Reads a schema that may use those that were read before.

@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,9 +65,9 @@ final class AvroSchema implements ParsedSchema {
    * See {@link SchemaType#parse}. Defaults that do not fit the type of their field are accepted, as
    * in Confluent's registry: old schemas have them.
    */
-  static AvroSchema parse(String text, List<ReferencedSchema> references)
+  static AvroSchema parse(String text, List<ReferencedSchema> references, SchemaMemory memory)
       throws InvalidSchemaException {
-    AvroOutline outline = new AvroOutline();
+    AvroOutline outline = new AvroOutline(memory);
     Names names = new Names();
     Schema.Parser parser = new Schema.Parser(names).setValidateDefaults(false);
     for (ReferencedSchema reference : references) {
@@ -156,11 +157,12 @@ final class AvroSchema implements ParsedSchema {
   }
 
   @Override
-  public List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
+  public List<String> problemsReading(
+      ParsedSchema writer, CompatibilityPolicy policy, PeakMemory memory) {
     if (!(writer instanceof AvroSchema other)) {
       return List.of("the schema type is " + writer.type() + ", not " + type());
     }
-    return AvroComparison.problems(schema, other.schema);
+    return AvroComparison.problems(schema, other.schema, memory);
   }
 
   @Override

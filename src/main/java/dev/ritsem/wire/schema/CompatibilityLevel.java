@@ -1,5 +1,6 @@
 package dev.ritsem.wire.schema;
 
+import dev.ritsem.base.limit.PeakMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -54,19 +55,20 @@ public enum CompatibilityLevel {
   public List<String> problems(
       ParsedSchema schema,
       NavigableMap<Integer, Supplier<ParsedSchema>> versions,
-      CompatibilityPolicy policy) {
+      CompatibilityPolicy policy,
+      PeakMemory memory) {
     List<String> problems = new ArrayList<>();
     for (var version : versions.descendingMap().entrySet()) {
       ParsedSchema other = version.getValue().get();
       if (readsOthers) {
-        schema.problemsReading(other, policy).stream()
+        schema.problemsReading(other, policy, memory).stream()
             .map(
                 ("The new schema cannot read data written with version " + version.getKey() + ": ")
                     ::concat)
             .forEach(problems::add);
       }
       if (isReadByOthers) {
-        other.problemsReading(schema, policy).stream()
+        other.problemsReading(schema, policy, memory).stream()
             .map(
                 ("Version " + version.getKey() + " cannot read data written with the new schema: ")
                     ::concat)

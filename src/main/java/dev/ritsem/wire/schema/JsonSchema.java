@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,7 @@ import java.util.function.BooleanSupplier;
 /** A schema of JSON Schema, from draft 4 to 2020-12. */
 final class JsonSchema implements ParsedSchema {
   /** An entry in an object of the tree. */
-  private static final int MEMBER_BYTES = 64;
+  static final int MEMBER_BYTES = 64;
 
   private final LinkedJsonSchema schema;
   private final String canonicalText;
@@ -27,7 +28,7 @@ final class JsonSchema implements ParsedSchema {
   }
 
   /** See {@link SchemaType#parse}. */
-  static JsonSchema parse(String text, List<ReferencedSchema> references)
+  static JsonSchema parse(String text, List<ReferencedSchema> references, SchemaMemory memory)
       throws InvalidSchemaException {
     Map<String, JsonNode> others = new LinkedHashMap<>();
     for (ReferencedSchema reference : references) {
@@ -37,7 +38,7 @@ final class JsonSchema implements ParsedSchema {
     JsonNode root = read(text, "The schema");
     String canonicalText = JsonText.write(root);
     long written = nodes(root) + nodes(others.values());
-    LinkedJsonSchema linked = JsonSchemaLinker.link(root, others);
+    LinkedJsonSchema linked = JsonSchemaLinker.link(root, others, memory);
     long added = nodes(root) + nodes(others.values()) - written;
     return new JsonSchema(canonicalText, linked, MEMBER_BYTES * Math.max(0, added));
   }
@@ -98,9 +99,10 @@ final class JsonSchema implements ParsedSchema {
   }
 
   @Override
-  public List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
+  public List<String> problemsReading(
+      ParsedSchema writer, CompatibilityPolicy policy, PeakMemory memory) {
     return writer instanceof JsonSchema other
-        ? JsonSchemaComparison.problems(schema, other.schema, policy)
+        ? JsonSchemaComparison.problems(schema, other.schema, policy, memory)
         : List.of("the schema type is " + writer.type() + ", not " + type());
   }
 

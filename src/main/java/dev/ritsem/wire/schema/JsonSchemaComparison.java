@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.PeakMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonSchemaComparison {
   private static final int STEPS_MAX = 500_000;
+
+  /** What is remembered of schemas that were compared, without their numbers. */
+  private static final int PAIR_BYTES = 64;
+
   private static final int READS_PER_STEP = 32;
   private static final int DEPTH_MAX = 120;
   private static final List<String> UNIONS = List.of("anyOf", "oneOf");
@@ -61,8 +66,14 @@ final class JsonSchemaComparison {
 
   private int depth;
 
+  private final SchemaMemory memory;
+
   private JsonSchemaComparison(
-      LinkedJsonSchema reader, LinkedJsonSchema writer, CompatibilityPolicy policy) {
+      LinkedJsonSchema reader,
+      LinkedJsonSchema writer,
+      CompatibilityPolicy policy,
+      PeakMemory peak) {
+    this.memory = new SchemaMemory(peak, PeakMemory.Buffer.COMPARISON);
     this.reader = reader;
     this.writer = writer;
     this.read = new JsonSchemaValidator(reader);
@@ -72,8 +83,11 @@ final class JsonSchemaComparison {
 
   /** One sentence for each problem. */
   static List<String> problems(
-      LinkedJsonSchema reader, LinkedJsonSchema writer, CompatibilityPolicy policy) {
-    JsonSchemaComparison comparison = new JsonSchemaComparison(reader, writer, policy);
+      LinkedJsonSchema reader,
+      LinkedJsonSchema writer,
+      CompatibilityPolicy policy,
+      PeakMemory memory) {
+    JsonSchemaComparison comparison = new JsonSchemaComparison(reader, writer, policy, memory);
     try {
       if (!comparison.areSame(reader.root(), writer.root())) {
         comparison.reads = 0;
@@ -148,6 +162,7 @@ final class JsonSchemaComparison {
       // consists of itself accepts nothing.
       return level < place.level();
     }
+    memory.add(PAIR_BYTES + (long) Integer.BYTES * key.size());
     int begun = accepted.size();
     boolean isAccepted = compare(now, parts, place);
     open.remove(key);

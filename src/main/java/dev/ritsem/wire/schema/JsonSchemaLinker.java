@@ -34,9 +34,11 @@ final class JsonSchemaLinker {
   private final List<Place> references = new ArrayList<>();
   private final IdentityHashMap<JsonNode, JsonNode> targets = new IdentityHashMap<>();
 
-  private final SchemaNames names = new SchemaNames();
+  private final SchemaNames names;
 
-  private JsonSchemaLinker() {}
+  private JsonSchemaLinker(SchemaMemory memory) {
+    this.names = new SchemaNames(memory);
+  }
 
   /**
    * Links a schema.
@@ -45,9 +47,9 @@ final class JsonSchemaLinker {
    * @return with the trees of the arguments, which it changes: see {@link UnevaluatedKeywords}
    * @throws InvalidSchemaException if a keyword has a wrong value, or a reference no target
    */
-  static LinkedJsonSchema link(JsonNode schema, Map<String, JsonNode> others)
+  static LinkedJsonSchema link(JsonNode schema, Map<String, JsonNode> others, SchemaMemory memory)
       throws InvalidSchemaException {
-    JsonSchemaLinker linker = new JsonSchemaLinker();
+    JsonSchemaLinker linker = new JsonSchemaLinker(memory);
     linker.named.put("", schema);
     for (Map.Entry<String, JsonNode> other : others.entrySet()) {
       linker.named.putIfAbsent(withoutFragment(other.getKey()), other.getValue());
@@ -61,7 +63,7 @@ final class JsonSchemaLinker {
     boolean isOldDraft = !draft.contains("2019-09") && !draft.contains("2020-12");
     LinkedJsonSchema linked = new LinkedJsonSchema(schema, linker.targets, isOldDraft);
     if (!isOldDraft) {
-      UnevaluatedKeywords.rewrite(linked, linker.schemas);
+      UnevaluatedKeywords.rewrite(linked, linker.schemas, memory);
     }
     return linked;
   }

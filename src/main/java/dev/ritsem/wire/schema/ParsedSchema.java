@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -68,8 +69,14 @@ public interface ParsedSchema {
    * What keeps data that was written with another schema from being read with this one.
    *
    * @return one sentence for each problem, at most 100; empty if all such data can be read
+   * @throws PeakMemory.NoMemoryNow if the memory budget has no room for the comparison
    */
-  List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy);
+  List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy, PeakMemory memory);
+
+  /** The same without a memory budget. */
+  default List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
+    return problemsReading(writer, policy, PeakMemory.uncharged());
+  }
 
   /** As {@link #problemsReading(ParsedSchema, CompatibilityPolicy)}, by the strict rules. */
   default List<String> problemsReading(ParsedSchema writer) {

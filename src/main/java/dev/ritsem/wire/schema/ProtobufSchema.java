@@ -12,6 +12,7 @@ import com.squareup.wire.schema.ProtoFile;
 import com.squareup.wire.schema.Schema;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -44,14 +45,17 @@ final class ProtobufSchema implements ParsedSchema {
 
   // Wire throws many kinds of exceptions for texts that are not valid.
   private ProtobufSchema(
-      String text, Map<String, ProtoFileElement> references, boolean isFromDescriptor)
+      String text,
+      Map<String, ProtoFileElement> references,
+      boolean isFromDescriptor,
+      SchemaMemory memory)
       throws InvalidSchemaException {
     String path = "schema.proto";
     while (references.containsKey(path)) {
       path = '_' + path;
     }
     ProtoFileElement element = element(path, text, "The schema");
-    SchemaNames names = new SchemaNames();
+    SchemaNames names = new SchemaNames(memory);
     Map<String, ProtoFileElement> sources;
     try {
       sources = withImports(references, path, element);
@@ -77,7 +81,7 @@ final class ProtobufSchema implements ParsedSchema {
    *
    * @param text a {@code .proto} file, or the base64 of a {@code FileDescriptorProto}
    */
-  static ProtobufSchema parse(String text, List<ReferencedSchema> references)
+  static ProtobufSchema parse(String text, List<ReferencedSchema> references, SchemaMemory memory)
       throws InvalidSchemaException {
     Map<String, ProtoFileElement> files = new LinkedHashMap<>();
     for (ReferencedSchema reference : references) {
@@ -86,8 +90,8 @@ final class ProtobufSchema implements ParsedSchema {
           element(reference.name(), reference.text(), "The reference " + reference.name()));
     }
     return BASE64.matcher(text).matches()
-        ? ofDescriptor(text, files)
-        : new ProtobufSchema(text, files, false).withCheckedOptions();
+        ? ofDescriptor(text, files, memory)
+        : new ProtobufSchema(text, files, false, memory).withCheckedOptions();
   }
 
   /** Only the options of extension ranges can be longer in a descriptor than in the text. */
@@ -117,15 +121,28 @@ final class ProtobufSchema implements ParsedSchema {
 
   /** Custom options can be read only when the files that define them are compiled. */
   private static ProtobufSchema ofDescriptor(
-      String base64, Map<String, ProtoFileElement> references) throws InvalidSchemaException {
+      String base64, Map<String, ProtoFileElement> references, SchemaMemory memory)
+      throws InvalidSchemaException {
     try {
       byte[] bytes = Base64.getDecoder().decode(base64);
       ProtobufSchema draft =
-          new ProtobufSchema(textOf(bytes, ExtensionRegistry.getEmptyRegistry()), references, true);
-      return new ProtobufSchema(textOf(bytes, draft.compiled.extensions()), references, true);
+          ofDescriptor(bytes, ExtensionRegistry.getEmptyRegistry(), references, memory);
+      return ofDescriptor(bytes, draft.compiled.extensions(), references, memory);
     } catch (IOException | RuntimeException e) {
       throw invalid("The schema", e);
     }
+  }
+
+  private static ProtobufSchema ofDescriptor(
+      byte[] descriptor,
+      ExtensionRegistry options,
+      Map<String, ProtoFileElement> references,
+      SchemaMemory memory)
+      throws IOException, InvalidSchemaException {
+    String text = textOf(descriptor, options);
+    // Base64 does not show the weight.
+    memory.add(SchemaType.PROTOBUF.weight(text, List.of()) * SchemaCache.BYTES_PER_CHARACTER);
+    return new ProtobufSchema(text, references, true, memory);
   }
 
   private static String textOf(byte[] descriptor, ExtensionRegistry options)
@@ -202,7 +219,8 @@ final class ProtobufSchema implements ParsedSchema {
   }
 
   @Override
-  public List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
+  public List<String> problemsReading(
+      ParsedSchema writer, CompatibilityPolicy policy, PeakMemory memory) {
     return writer instanceof ProtobufSchema other
         ? ProtobufComparison.problems(linked, file, other.linked, other.file)
         : List.of("the schema type is " + writer.type() + ", not " + type());

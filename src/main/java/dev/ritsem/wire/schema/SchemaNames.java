@@ -30,10 +30,21 @@ final class SchemaNames {
   /** An entry of that map takes as long as a name of this length. */
   private static final int CHARACTERS_PER_LOOKUP = 50;
 
+  private final SchemaMemory memory;
+  private long charged;
   private long characters;
   private long extensionCharacters;
   private long optionParts;
   private int longestExtensionScope;
+
+  /** Only checks the limits. */
+  SchemaNames() {
+    this(SchemaMemory.uncharged());
+  }
+
+  SchemaNames(SchemaMemory memory) {
+    this.memory = memory;
+  }
 
   /** Counts names before a library creates them. */
   void count(long moreCharacters) throws InvalidSchemaException {
@@ -43,6 +54,7 @@ final class SchemaNames {
           String.format(
               Locale.ROOT, "its fully qualified names exceed %,d characters in total", TOTAL_MAX));
     }
+    charge();
   }
 
   /** Counts the values of Protobuf's {@code reserved} and {@code extensions}. */
@@ -51,6 +63,7 @@ final class SchemaNames {
     if (total() > TOTAL_MAX) {
       throw new InvalidSchemaException("it has too many ranges in 'reserved' and 'extensions'");
     }
+    charge();
   }
 
   /** Counts the parts of names and the keys in Protobuf's options, and the members of lists. */
@@ -63,6 +76,12 @@ final class SchemaNames {
     if (optionParts * extensionCharacters > LOOKUP_CHARACTERS_MAX) {
       throw new InvalidSchemaException("it has too many options for its number of extensions");
     }
+    charge();
+  }
+
+  private void charge() {
+    memory.add(sizeInBytes() - charged);
+    charged = sizeInBytes();
   }
 
   /** Any part of an option may name an extension, and Wire then makes its full name anew. */

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.schema;
 
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import java.util.List;
 import java.util.Locale;
 
@@ -87,13 +88,31 @@ public enum SchemaType {
    */
   public ParsedSchema parse(String text, List<ReferencedSchema> references)
       throws InvalidSchemaException {
+    return parse(text, references, PeakMemory.uncharged(), PeakMemory.Buffer.SCHEMA);
+  }
+
+  /**
+   * The same within a node, which charges the schema until the caller closes the memory.
+   *
+   * @throws PeakMemory.NoMemoryNow if the memory budget has no room for it
+   */
+  public ParsedSchema parse(
+      String text, List<ReferencedSchema> references, PeakMemory peak, PeakMemory.Buffer kind)
+      throws InvalidSchemaException {
     checkSize(text, references);
-    // The libraries of a type are loaded with its first schema.
-    return switch (this) {
-      case AVRO -> AvroSchema.parse(text, references);
-      case PROTOBUF -> ProtobufSchema.parse(text, references);
-      case JSON -> JsonSchema.parse(text, references);
-    };
+    SchemaMemory memory = new SchemaMemory(peak, kind);
+    memory.add(weight(text, references) * SchemaCache.BYTES_PER_CHARACTER);
+    try {
+      // The libraries of a type are loaded with its first schema.
+      return switch (this) {
+        case AVRO -> AvroSchema.parse(text, references, memory);
+        case PROTOBUF -> ProtobufSchema.parse(text, references, memory);
+        case JSON -> JsonSchema.parse(text, references, memory);
+      };
+    } catch (InvalidSchemaException e) {
+      memory.throwIfRefused();
+      throw e;
+    }
   }
 
   /**

@@ -24,10 +24,12 @@ final class UnevaluatedKeywords {
   private static final int STEPS_MAX = 500_000;
 
   private final LinkedJsonSchema linked;
+  private final SchemaMemory memory;
   private int steps;
 
-  private UnevaluatedKeywords(LinkedJsonSchema linked) {
+  private UnevaluatedKeywords(LinkedJsonSchema linked, SchemaMemory memory) {
     this.linked = linked;
+    this.memory = memory;
   }
 
   /**
@@ -36,9 +38,9 @@ final class UnevaluatedKeywords {
    * @param schemas all that the linked schema consists of
    * @throws InvalidSchemaException if that takes too much work
    */
-  static void rewrite(LinkedJsonSchema linked, List<JsonNode> schemas)
+  static void rewrite(LinkedJsonSchema linked, List<JsonNode> schemas, SchemaMemory memory)
       throws InvalidSchemaException {
-    UnevaluatedKeywords keywords = new UnevaluatedKeywords(linked);
+    UnevaluatedKeywords keywords = new UnevaluatedKeywords(linked, memory);
     try {
       for (JsonNode schema : schemas) {
         if (schema instanceof ObjectNode object && (object.has(PROPERTIES) || object.has(ITEMS))) {
@@ -56,6 +58,11 @@ final class UnevaluatedKeywords {
           String.format(
               Locale.ROOT, "finding its unevaluated members takes more than %,d steps", STEPS_MAX));
     }
+  }
+
+  private void addMember() {
+    step();
+    memory.add(JsonSchema.MEMBER_BYTES);
   }
 
   private void rewrite(ObjectNode schema) {
@@ -84,7 +91,7 @@ final class UnevaluatedKeywords {
   private void allow(ObjectNode schema, List<JsonNode> parts, String keyword) {
     for (JsonNode part : parts.subList(1, parts.size())) {
       for (Map.Entry<String, JsonNode> member : part.path(keyword).properties()) {
-        step();
+        addMember();
         schema.withObjectProperty(keyword).putIfAbsent(member.getKey(), BooleanNode.TRUE);
       }
     }
@@ -99,7 +106,7 @@ final class UnevaluatedKeywords {
     int positions = parts.stream().mapToInt(JsonSchemaParts::positions).max().orElse(0);
     ArrayNode first = schema.withArrayProperty(isOldTuple ? "items" : "prefixItems");
     while (first.size() < positions) {
-      step();
+      addMember();
       first.add(true);
     }
     schema.set(isOldTuple ? "additionalItems" : "items", rest);

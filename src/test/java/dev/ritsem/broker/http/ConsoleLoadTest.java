@@ -197,7 +197,12 @@ class ConsoleLoadTest {
         views(
             user -> {
               SchemaDecoder decoder =
-                  SchemaDecoder.of(new RemoteRegistry(REGISTRY, NODE), Duration.ZERO, 1_000, clock);
+                  SchemaDecoder.of(
+                      new RemoteRegistry(REGISTRY, NODE),
+                      Duration.ZERO,
+                      1_000,
+                      MemoryBudget.unlimited(),
+                      clock);
               decoders.add(new WeakReference<>(decoder));
               return decoder;
             });

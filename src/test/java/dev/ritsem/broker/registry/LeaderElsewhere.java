@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
@@ -40,8 +41,10 @@ import org.jspecify.annotations.Nullable;
 final class LeaderElsewhere {
   private static final BrokerId LEADER = new BrokerId(2);
 
-  private final ImagePublisher images = new ImagePublisher();
+  private ImagePublisher images = new ImagePublisher();
   final ManualClock clock = new ManualClock(0);
+
+  final MemoryBudget memory = new MemoryBudget(20_000_000);
 
   /** What the leader was asked. */
   final List<String> asked = new ArrayList<>();
@@ -98,6 +101,7 @@ final class LeaderElsewhere {
             brokers,
             clock,
             Timers.of(IdleThreads.scheduled("registry-test", 1)),
+            memory,
             1_000_000));
   }
 
@@ -117,6 +121,11 @@ final class LeaderElsewhere {
   private void publish(MetadataEvent event) {
     image = image.apply(event);
     images.publish(image);
+  }
+
+  /** No schema was ever registered, so the node answers reads by itself. */
+  void withoutTopic() {
+    images = new ImagePublisher();
   }
 
   /** There is no leader any more. */

@@ -4,7 +4,11 @@ import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.SchemaValidation.Subjects;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -21,6 +25,7 @@ import dev.ritsem.wire.record.ValidatedBatches;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +98,50 @@ class RegisteredSchemasTest {
 
     assertThat(read(reader, 1, 10)).isEqualTo("[]");
     assertThat(read(reader, 1, 11)).contains("MESSAGE_TOO_LARGE", "schemas is too large");
+  }
+
+  @Test
+  void aLargeSchemaIsParsedOnlyIfTheBudgetHasRoom() {
+    String padded = "\"int\"" + " ".repeat(200_000);
+    leader.reply =
+        number ->
+            JsonNodeFactory.instance
+                .objectNode()
+                .put(ValidationReads.TYPE, "AVRO")
+                .put(ValidationReads.TEXT, padded)
+                .toString();
+    PayloadReader reader = new PayloadReader(leader.registry(), leader.clock, 1_000_000);
+    MemoryBudget.Charge full = leader.memory.charge("eve", MemoryUse.PRODUCERS);
+    full.resize(leader.memory.limit());
+
+    assertThatThrownBy(
+            () ->
+                reader.read(batch(1), false, true, FIRST, ada, "ada").toCompletableFuture().join())
+        .hasCauseInstanceOf(PeakMemory.NoMemoryNow.class);
+
+    full.resize(0);
+    assertThat(read(reader, 1)).isEqualTo("[]");
+    assertThat(leader.memory.used()).isZero();
+  }
+
+  @Test
+  void theRegistryRefusesALargeSchemaWhileTheBudgetIsFull() {
+    leader.withoutTopic();
+    NodeRegistry registry = leader.registry();
+    RegistryCall call =
+        new RegistryCall(
+            "POST /compatibility/subjects/{subject}/versions",
+            Map.of("subject", "s"),
+            Map.of(),
+            RegistryInMemory.body("\"int\"" + " ".repeat(100_000)));
+    MemoryBudget.Charge full = leader.memory.charge("eve", MemoryUse.PRODUCERS);
+    full.resize(leader.memory.limit());
+
+    assertThat(registry.answer(call, ada).toCompletableFuture().join().status()).isEqualTo(429);
+
+    full.resize(0);
+    assertThat(registry.answer(call, ada).toCompletableFuture().join().status()).isEqualTo(200);
+    awaitAsserted(() -> assertThat(leader.memory.used()).isZero());
   }
 
   private String read(PayloadReader reader, int records) {

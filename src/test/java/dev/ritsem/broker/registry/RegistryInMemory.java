@@ -2,6 +2,7 @@ package dev.ritsem.broker.registry;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -215,6 +216,7 @@ final class RegistryInMemory implements RegistryWriter {
             state,
             this,
             Runnable::run,
+            PeakMemory.uncharged(),
             sizeMax,
             new CallDeadline(clock));
     RegistryReply reply;

@@ -197,7 +197,11 @@ class TopicFollowerTest {
     TopicReader reader = reader();
     SchemaDecoder schemas =
         SchemaDecoder.of(
-            new RemoteRegistry(brokers, BROKER), Duration.ZERO, 1_000, new ManualClock(0));
+            new RemoteRegistry(brokers, BROKER),
+            Duration.ZERO,
+            1_000,
+            MemoryBudget.unlimited(),
+            new ManualClock(0));
     return new TopicFollower(
         new TopicFollower.Topic(TOPIC, RecordFilter.parse("needle"), schemas, cloudEvents, copies),
         new TopicFollower.Client("ada", () -> true, bytes -> 0, turns),

@@ -61,6 +61,7 @@ class WaitingPartsTest {
           new SchemaEncoder(
               user ->
                   new RemoteRegistry((broker, api, request, version) -> registry, new BrokerId(1)),
+              MemoryBudget.unlimited(),
               new ManualClock(0)),
           new UserQuotas(node),
           new UserMemory(memory));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.routing.PayerTag;
 import java.time.Duration;
@@ -34,7 +35,8 @@ class RemoteRegistryTest {
   @Test
   void eachReaderPaysForItsSchemasAndIsRefusedAlone() {
     SchemaDecoder all =
-        SchemaDecoder.of(registry, Duration.ofMinutes(1), 100_000, new ManualClock(0));
+        SchemaDecoder.of(
+            registry, Duration.ofMinutes(1), 100_000, MemoryBudget.unlimited(), new ManualClock(0));
 
     for (String account : List.of("eve", "bob", "ada")) {
       all.forAccount(account).read(List.of(1)).toCompletableFuture().join();

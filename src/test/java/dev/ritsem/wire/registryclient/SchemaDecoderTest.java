@@ -8,7 +8,9 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.security.TestCertificate;
@@ -71,7 +73,12 @@ class SchemaDecoderTest {
 
   /** The first schema of a kind loads a library, which takes seconds on a busy machine. */
   private static SchemaDecoder decoder(Map<String, String> properties) {
-    return SchemaDecoder.of(properties, Duration.ofMinutes(1), CACHE_BYTES, SystemClock.INSTANCE)
+    return SchemaDecoder.of(
+            properties,
+            Duration.ofMinutes(1),
+            CACHE_BYTES,
+            MemoryBudget.unlimited(),
+            SystemClock.INSTANCE)
         .orElseThrow();
   }
 
@@ -393,7 +400,9 @@ class SchemaDecoderTest {
     }
     SchemaDecoder decoder =
         decoder(
-            new RegistryClient(Map.of("schema.registry.url", registry.url()))::read,
+            id ->
+                new RegistryClient(Map.of("schema.registry.url", registry.url()))
+                    .read(id, PeakMemory.uncharged()),
             Runnable::run,
             Duration.ofMinutes(1),
             new ManualClock(0));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.PeakMemory;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ class SchemaLookupTest {
   void aChainOfReferencesKeepsOnlyTheFirstResponseAndEachNameOnce() throws Exception {
     Chain chain = new Chain();
 
-    assertThat(chain.read(LEVELS).schema()).isNotNull();
+    assertThat(chain.read(LEVELS, PeakMemory.uncharged()).schema()).isNotNull();
 
     assertThat(chain.keptResponses).isBetween(0L, 1L);
     assertThat(chain.keptNames).isLessThan(LEVELS);

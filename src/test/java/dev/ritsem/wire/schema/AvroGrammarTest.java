@@ -59,7 +59,9 @@ class AvroGrammarTest {
   void recordsThatHaveEndedAreNotOnTheStack() throws Exception {
     AvroSchema schema =
         AvroSchema.parse(
-            Schema.createArray(recordOf(Schema.create(Schema.Type.INT), 1)).toString(), List.of());
+            Schema.createArray(recordOf(Schema.create(Schema.Type.INT), 1)).toString(),
+            List.of(),
+            SchemaMemory.uncharged());
 
     assertThat(schema.encode("[" + "{\"f0\":0},".repeat(9_000) + "{\"f0\":0}]", 1_000_000))
         .isNotEmpty();
@@ -84,7 +86,8 @@ class AvroGrammarTest {
         "{'type':'record','name':'R','fields':[{'name':'next','type':['null','R']}%s]}"
             .formatted(each(fields, ",{'name':'f%s','type':'null'}"::formatted))
             .replace('\'', '"'),
-        List.of());
+        List.of(),
+        SchemaMemory.uncharged());
   }
 
   private static String list(int levels, int fields) {

@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.PeakMemory;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -72,7 +73,7 @@ class CompatibilityLevelTest {
       throws InvalidSchemaException {
     NavigableMap<Integer, Supplier<ParsedSchema>> readers = new TreeMap<>();
     versions.forEach((number, schema) -> readers.put(number, () -> schema));
-    return level.problems(avro(type), readers, CompatibilityPolicy.STRICT);
+    return level.problems(avro(type), readers, CompatibilityPolicy.STRICT, PeakMemory.uncharged());
   }
 
   private static ParsedSchema avro(String type) throws InvalidSchemaException {

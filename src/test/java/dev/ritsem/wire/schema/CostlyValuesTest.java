@@ -314,7 +314,7 @@ class CostlyValuesTest {
   }
 
   private static LinkedJsonSchema linked(String text) throws Exception {
-    return JsonSchemaLinker.link(JsonText.read(text), Map.of());
+    return JsonSchemaLinker.link(JsonText.read(text), Map.of(), SchemaMemory.uncharged());
   }
 
   /** Each level of the comparison holds all names. */

@@ -26,14 +26,16 @@ final class NodeSchemas {
   static Function<RequestAccess, SchemaDecoder> decoders(NodeContext node) {
     long cacheBytes = MemoryArea.SCHEMA_CACHE.bytes(node.settings());
     Optional<SchemaDecoder> other =
-        SchemaDecoder.of(SchemaSettings.given(node.settings()), cacheBytes, node.clock());
+        SchemaDecoder.of(
+            SchemaSettings.given(node.settings()), cacheBytes, node.memory(), node.clock());
     if (other.isPresent()) {
       return user -> other.get().forAccount(user.account());
     }
     BrokerClient brokers = node.cluster().brokers();
     BrokerId self = node.nodeId();
     SchemaDecoder all =
-        SchemaDecoder.of(new RemoteRegistry(brokers, self), WAIT, cacheBytes, node.clock());
+        SchemaDecoder.of(
+            new RemoteRegistry(brokers, self), WAIT, cacheBytes, node.memory(), node.clock());
     return user -> {
       SchemaDecoder own = all.forAccount(user.account());
       return user.isControlled()

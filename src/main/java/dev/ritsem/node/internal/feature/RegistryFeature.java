@@ -92,6 +92,7 @@ public final class RegistryFeature implements Feature {
                 node.cluster().brokers(),
                 node.clock(),
                 node.timers(),
+                node.memory(),
                 bytesMax));
     schemas = new RegisteredSchemas(registry, node.clock(), bytesMax);
     node.handlers().addRegistry(new RegistryEnvelopeHandler(registry));

@@ -1,5 +1,6 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.internal.admin.ClusterGroups;
@@ -51,7 +52,11 @@ record UserCluster(RequestAccess user, Parts parts) {
 
   /** The latest schema of a topic's values, to write with; empty if there is none. */
   CompletionStage<Optional<ValueEncoder>> schema(String topic) {
-    return ValueEncoder.ofValues(topic, registry(), parts.threads().of(user.account()));
+    return ValueEncoder.ofValues(
+        topic,
+        registry(),
+        parts.threads().of(user.account()),
+        new PeakMemory(parts.node().memory().transients(), user.account()));
   }
 
   RecordWriter writer() {

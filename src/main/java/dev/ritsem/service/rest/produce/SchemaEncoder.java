@@ -3,6 +3,8 @@ package dev.ritsem.service.rest.produce;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
@@ -66,6 +68,7 @@ public final class SchemaEncoder {
   private static final int BAD_VALUE = 42_203;
 
   private final Function<RequestAccess, RemoteRegistry> registries;
+  private final MemoryBudget budget;
   private final Clock clock;
   private final UserThreads workers =
       new UserThreads(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
@@ -73,7 +76,9 @@ public final class SchemaEncoder {
   /** A request holds its parsed schemas between its turns, however small it is itself. */
   private final Limiter<Object> requests = new Limiter<>();
 
-  public SchemaEncoder(Function<RequestAccess, RemoteRegistry> registries, Clock clock) {
+  public SchemaEncoder(
+      Function<RequestAccess, RemoteRegistry> registries, MemoryBudget budget, Clock clock) {
+    this.budget = budget;
     this.registries = registries;
     this.clock = clock;
   }
@@ -113,11 +118,17 @@ public final class SchemaEncoder {
     }
     RemoteRegistry registry = registries.apply(user);
     Executor threads = workers.of(owner);
+    Encoding encoding =
+        new Encoding(records, new SchemaFinder(registry, topic, threads), user.account());
     return requests
         .acquireWhenFree(owner, REQUESTS_OF_USER_MAX, threads)
-        .thenCompose(
-            acquired -> new Encoding(records, new SchemaFinder(registry, topic, threads)).next())
-        .whenComplete((encoded, failure) -> requests.release(owner, 1));
+        .thenCompose(acquired -> encoding.next())
+        .whenComplete(
+            (encoded, failure) -> {
+              encoding.keyMemory.close();
+              encoding.valueMemory.close();
+              requests.release(owner, 1);
+            });
   }
 
   /**
@@ -127,15 +138,19 @@ public final class SchemaEncoder {
   private final class Encoding {
     private final List<TypedRecord> given;
     private final SchemaFinder finder;
+    private final PeakMemory keyMemory;
+    private final PeakMemory valueMemory;
     private final List<EncodedRecord> done = new ArrayList<>();
     private Lookup key = Lookup.NONE;
     private Lookup value = Lookup.NONE;
     private long workedNanos;
     private long encodedBytes;
 
-    Encoding(List<TypedRecord> given, SchemaFinder finder) {
+    Encoding(List<TypedRecord> given, SchemaFinder finder, String account) {
       this.given = given;
       this.finder = finder;
+      this.keyMemory = new PeakMemory(budget.transients(), account);
+      this.valueMemory = new PeakMemory(budget.transients(), account);
     }
 
     CompletionStage<List<EncodedRecord>> next() {
@@ -148,22 +163,25 @@ public final class SchemaEncoder {
             "encoding these records with their schema took too long: send fewer records per request");
       }
       TypedRecord record = given.get(done.size());
-      return lookUp(key, record.key().schema(), "key")
+      // A schema is dropped before the next one is parsed, which takes over its charge.
+      key = fits(key, record.key().schema()) ? key : Lookup.NONE;
+      value = fits(value, record.value().schema()) ? value : Lookup.NONE;
+      return lookUp(key, record.key().schema(), "key", keyMemory)
           .thenAccept(found -> key = found)
-          .thenCompose(found -> lookUp(value, record.value().schema(), "value"))
+          .thenCompose(found -> lookUp(value, record.value().schema(), "value", valueMemory))
           .thenAccept(found -> value = found)
           .thenRunAsync(this::runTimeSlice, finder.threads())
           .thenCompose(ended -> next());
     }
 
     private CompletionStage<Lookup> lookUp(
-        Lookup last, @Nullable SchemaChoice choice, String part) {
+        Lookup last, @Nullable SchemaChoice choice, String part, PeakMemory memory) {
       if (fits(last, choice)) {
         return CompletableFuture.completedFuture(last);
       }
       return finder
           .find(Objects.requireNonNull(choice), part)
-          .thenApplyAsync(found -> parse(choice, found), finder.threads())
+          .thenApplyAsync(found -> parse(choice, found, memory), finder.threads())
           .exceptionally(failure -> Lookup.failed(choice, failure));
     }
 
@@ -171,10 +189,10 @@ public final class SchemaEncoder {
       return choice == null || choice.equals(last.choice());
     }
 
-    private Lookup parse(SchemaChoice choice, JsonNode found) {
+    private Lookup parse(SchemaChoice choice, JsonNode found, PeakMemory memory) {
       long begun = clock.nanoTime();
       try {
-        ValueEncoder read = ValueEncoder.read(found, finder.registry());
+        ValueEncoder read = ValueEncoder.read(found, finder.registry(), memory);
         return new Lookup(
             choice,
             new Version(

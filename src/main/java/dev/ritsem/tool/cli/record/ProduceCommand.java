@@ -5,6 +5,7 @@ import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.ProducerMessage;
 import dev.ritsem.client.ProducerSettings;
@@ -187,7 +188,8 @@ public final class ProduceCommand extends ActionCommand {
 
   private ValueEncoder schema() {
     try (ClusterSession session = ClusterSession.prepare(connection)) {
-      return ValueEncoder.ofValues(topic, session.registry(), ForkJoinPool.commonPool())
+      return ValueEncoder.ofValues(
+              topic, session.registry(), ForkJoinPool.commonPool(), PeakMemory.uncharged())
           .toCompletableFuture()
           .get(connection.timeout().toMillis(), TimeUnit.MILLISECONDS)
           .orElseThrow(

@@ -1,6 +1,7 @@
 package dev.ritsem.tool.cli.record;
 
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
@@ -49,11 +50,20 @@ public final class SchemaOption {
       properties.put(SchemaSettings.URL_NAME, url);
     }
     try {
-      return SchemaDecoder.of(properties, connection.timeout(), CACHE_BYTES, SystemClock.INSTANCE)
+      return SchemaDecoder.of(
+              properties,
+              connection.timeout(),
+              CACHE_BYTES,
+              MemoryBudget.unlimited(),
+              SystemClock.INSTANCE)
           .orElseGet(
               () ->
                   SchemaDecoder.of(
-                      cluster, connection.timeout(), CACHE_BYTES, SystemClock.INSTANCE))
+                      cluster,
+                      connection.timeout(),
+                      CACHE_BYTES,
+                      MemoryBudget.unlimited(),
+                      SystemClock.INSTANCE))
           .forTool();
     } catch (SettingsException e) {
       throw new ToolException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);

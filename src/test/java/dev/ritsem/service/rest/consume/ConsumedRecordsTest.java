@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.testing.ManualClock;
@@ -32,7 +33,8 @@ class ConsumedRecordsTest {
                     RegistryReply.json(Map.of("schema", "[\"null\",\"int\"]")).toEnvelope()),
             new BrokerId(1));
     SchemaDecoder schemas =
-        SchemaDecoder.of(registry, Duration.ofMinutes(1), 1_000_000, clock)
+        SchemaDecoder.of(
+                registry, Duration.ofMinutes(1), 1_000_000, MemoryBudget.unlimited(), clock)
             .forReader(registry, clock)
             .inStandardJson();
     ConsumedRecords records = new ConsumedRecords(EmbeddedFormat.JSON, schemas, 10_000);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.http.HttpException;
@@ -55,6 +56,7 @@ class SchemaEncoderTest {
                                   "{\"subject\":\"rides-value\",\"schema\":\"\\\"int\\\"\"}")
                               .toEnvelope()),
                   new BrokerId(1)),
+          MemoryBudget.unlimited(),
           new SlowClock());
 
   @Test
@@ -86,6 +88,7 @@ class SchemaEncoderTest {
                         (broker, api, request, version) ->
                             CompletableFuture.completedFuture(any.toEnvelope()),
                         new BrokerId(1)),
+                MemoryBudget.unlimited(),
                 new SlowClock())
             .encode(
                 new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", List.of(record))
@@ -109,6 +112,7 @@ class SchemaEncoderTest {
                       return reply.thenApply(RegistryReply::toEnvelope);
                     },
                     new BrokerId(1)),
+            MemoryBudget.unlimited(),
             SystemClock.INSTANCE);
 
     var requests = IntStream.range(0, 5).mapToObj(i -> start(waiting, 1)).toList();
@@ -144,6 +148,7 @@ class SchemaEncoderTest {
                         CompletableFuture.failedFuture(
                             new HttpException(409, "incompatible" + "!".repeat(50_000))),
                     new BrokerId(1)),
+            MemoryBudget.unlimited(),
             new ManualClock(0));
 
     assertThat(start(refused, 1).get(60, TimeUnit.SECONDS).get(0).fault())
@@ -170,6 +175,7 @@ class SchemaEncoderTest {
                     (broker, api, request, version) ->
                         CompletableFuture.completedFuture(doubles.toEnvelope()),
                     new BrokerId(1)),
+            MemoryBudget.unlimited(),
             new ManualClock(0))
         .encode(
             new RequestAccess(new SomeRequest("ada"), null),

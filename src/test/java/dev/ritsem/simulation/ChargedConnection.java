@@ -3,6 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
+import dev.ritsem.broker.server.handler.ColdReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,12 +42,22 @@ final class ChargedConnection implements Connection {
 
   private void close() {
     isClosed = true;
-    if (!closeListeners.isEmpty()) {
-      List.copyOf(closeListeners).forEach(Runnable::run);
-      if (!hasResponse) {
-        process.fail("keeps a waiting fetch whose memory was taken back");
-      }
+    boolean isWaiting = !closeListeners.stream().allMatch(ChargedConnection::isOfColdRead);
+    List.copyOf(closeListeners).forEach(Runnable::run);
+    if (isWaiting) {
+      requireResponse();
       process.cluster().mutation().fetchWasShed();
+    }
+  }
+
+  /** A read of the disk cannot be interrupted, so its fetch ends right after it. */
+  private static boolean isOfColdRead(Runnable listener) {
+    return listener.getClass().getNestHost() == ColdReads.class;
+  }
+
+  private void requireResponse() {
+    if (!hasResponse) {
+      process.fail("keeps a waiting fetch whose memory was taken back");
     }
   }
 
@@ -77,5 +88,8 @@ final class ChargedConnection implements Connection {
   @Override
   public void forgetOnClose(Runnable listener) {
     closeListeners.remove(listener);
+    if (isClosed && isOfColdRead(listener)) {
+      process.checkAfterAction(this::requireResponse);
+    }
   }
 }

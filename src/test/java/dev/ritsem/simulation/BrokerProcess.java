@@ -74,7 +74,7 @@ final class BrokerProcess {
   BrokerProcess(Cluster cluster, Machine machine, @Nullable ClusterImage outdated) {
     this.cluster = cluster;
     this.machine = machine;
-    this.threads = new SimulatedThreads(machine, cluster.random());
+    this.threads = new SimulatedThreads(machine, cluster.random(), cluster.mutation());
     this.system =
         SimulatedActorSystem.start(
             this,

@@ -1,5 +1,6 @@
 package dev.ritsem.simulation;
 
+import com.typesafe.config.Config;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.config.Settings;
@@ -16,9 +17,13 @@ import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
+import dev.ritsem.broker.replication.hosting.ReplicaHost;
 import dev.ritsem.broker.server.InProcessConnection;
+import dev.ritsem.simulation.SimulatedThreads.EventLoop;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -35,6 +40,9 @@ class ClusterMutation {
   ClusterScenario scenario(ClusterScenario drawn) {
     return drawn;
   }
+
+  /** The cluster exists, and no process has started yet. */
+  void assembled(Cluster cluster) {}
 
   /** The cluster has formed, and the faults begin. */
   void formed(Cluster cluster) {}
@@ -76,6 +84,32 @@ class ClusterMutation {
   /** The account of the connection on which a request has arrived. May add tags to it. */
   String received(int address, ApiMessage request) {
     return InProcessConnection.ACCOUNT;
+  }
+
+  /** A broker has sent a request to a broker. Returns the response as the sender gets it. */
+  CompletionStage<ApiMessage> sent(
+      BrokerProcess from, BrokerId to, ApiMessage request, CompletionStage<ApiMessage> response) {
+    return response;
+  }
+
+  /** The configuration of a process's actor system. */
+  Config actorConfig(Config usual) {
+    return usual;
+  }
+
+  /** What passes the tasks of an event loop to its queue. */
+  Executor eventLoop(EventLoop loop, Executor queue) {
+    return queue;
+  }
+
+  /** What passes the tasks that wait for the disk to their pool. */
+  Executor blockingPool(Machine machine, Executor pool) {
+    return pool;
+  }
+
+  /** Where a broker's replicas live. */
+  ReplicaHost replicaHost() {
+    return ReplicaHost.spawned();
   }
 
   /** A broker has responded on a connection with this account. */

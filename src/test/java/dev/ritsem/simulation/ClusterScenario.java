@@ -230,6 +230,26 @@ record ClusterScenario(
         settings);
   }
 
+  ClusterScenario withSettings(Map<Setting<?>, String> values) {
+    return new ClusterScenario(
+        brokers,
+        partitions,
+        replication,
+        flushBeforeAck,
+        segmentBytes,
+        cleanup,
+        tiered,
+        restMs,
+        transactions,
+        groups,
+        keyIndex,
+        logDirectories,
+        faults,
+        aim,
+        operations,
+        settings.overriddenBy(values, "the variant"));
+  }
+
   ClusterScenario withDurableTopic(int brokerCount) {
     return new ClusterScenario(
         brokerCount,

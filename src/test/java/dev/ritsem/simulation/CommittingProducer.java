@@ -6,6 +6,7 @@ import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.BrokerService.Granted;
 import dev.ritsem.simulation.invariant.Invariant;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ final class CommittingProducer implements SimulatedProducer {
   private static final int BATCHES_MAX = 8;
   private static final int RECORDS_MAX = 3;
   private static final int LINGER_MS = 80;
+  private static final int CROWD_BEGIN_MS = 2_000;
+  private static final int CROWD_END_MS = 1_000;
   private static final int ONE_IN_ABORTS = 3;
   private static final int ONE_IN_RESTARTS = 10;
   private static final int TRANSACTION_TIMEOUT_MS = 3_000;
@@ -34,6 +37,8 @@ final class CommittingProducer implements SimulatedProducer {
   private @Nullable ProducerIdAndEpoch producer;
   private int sequence;
   private long lastOffset;
+  private boolean isInCrowd;
+  private int offsetCopies = 1;
   private boolean hasOffset;
   private int acknowledged;
   private boolean stopped;
@@ -48,6 +53,24 @@ final class CommittingProducer implements SimulatedProducer {
         commitsOffsets ? client.ofCoordinator(CoordinatorType.GROUP, transactionalId) : null;
     this.transactionalId = transactionalId;
     this.observer = observer;
+  }
+
+  /**
+   * One that begins and ends its transactions together with all others of this kind. Each has one
+   * batch and an offset.
+   *
+   * @param offsetCopies how often it sends each offset at once
+   */
+  static CommittingProducer inCrowd(
+      Client client, String transactionalId, int offsetCopies, ClusterObserver observer) {
+    CommittingProducer member =
+        new CommittingProducer(client, transactionalId, /* commitsOffsets= */ true, observer);
+    member.isInCrowd = true;
+    member.offsetCopies = offsetCopies;
+    client.refreshLeader();
+    member.coordinator.refreshLeader();
+    Objects.requireNonNull(member.groupCoordinator).refreshLeader();
+    return member;
   }
 
   @Override
@@ -78,7 +101,7 @@ final class CommittingProducer implements SimulatedProducer {
     producer = next;
     sequence = 0;
     hasOffset = false;
-    later(this::begin);
+    later(CROWD_BEGIN_MS, this::begin);
   }
 
   private ProducerIdAndEpoch producer() {
@@ -91,9 +114,9 @@ final class CommittingProducer implements SimulatedProducer {
     }
     if (stopped) {
       init();
-    } else if (client.rests()) {
+    } else if (client.rests() && !isInCrowd) {
       later(this::begin);
-    } else if (groupCoordinator != null && client.random().nextBoolean()) {
+    } else if (groupCoordinator != null && (isInCrowd || client.random().nextBoolean())) {
       readOffset(groupCoordinator);
     } else {
       produce();
@@ -122,10 +145,15 @@ final class CommittingProducer implements SimulatedProducer {
     long offset = ++lastOffset;
     ProducerIdAndEpoch sending = producer();
     Runnable failed = () -> retry(group, () -> end(false));
-    group.<ErrorCode>askLeader(
+    BiConsumer<BrokerService, Consumer<ErrorCode>> commit =
         (broker, answer) ->
             broker.commitOffset(
-                transactionalId, client.partition(), offset, transactionalId, sending, answer),
+                transactionalId, client.partition(), offset, transactionalId, sending, answer);
+    for (int i = 1; i < offsetCopies; i++) {
+      group.askLeader(commit, error -> {}, () -> {});
+    }
+    group.askLeader(
+        commit,
         error -> {
           if (error == ErrorCode.NONE) {
             hasOffset = true;
@@ -139,12 +167,12 @@ final class CommittingProducer implements SimulatedProducer {
   }
 
   private void produce() {
-    produce(1 + client.random().nextInt(BATCHES_MAX));
+    produce(isInCrowd ? 1 : 1 + client.random().nextInt(BATCHES_MAX));
   }
 
   private void produce(int batchesLeft) {
     if (batchesLeft == 0 || stopped) {
-      if (client.random().nextInt(ONE_IN_RESTARTS) == 0) {
+      if (!isInCrowd && client.random().nextInt(ONE_IN_RESTARTS) == 0) {
         init();
       } else {
         end(client.random().nextInt(ONE_IN_ABORTS) > 0);
@@ -174,7 +202,7 @@ final class CommittingProducer implements SimulatedProducer {
           if (result.succeeded()) {
             observer.acknowledged(client.partition(), batch.storedAs(result));
             acknowledged++;
-            later(() -> produce(batchesLeft));
+            later(CROWD_END_MS, () -> produce(batchesLeft));
           } else {
             lastError = result.error();
             failed.run();
@@ -219,6 +247,15 @@ final class CommittingProducer implements SimulatedProducer {
 
   private void later(Runnable step) {
     client.afterMs(1 + client.random().nextInt(LINGER_MS), step);
+  }
+
+  /** The same, but a crowd takes the step together, at the next multiple of the period. */
+  private void later(int periodMs, Runnable step) {
+    if (isInCrowd && !stopped) {
+      client.afterMs(periodMs - client.nowMs() % periodMs, step);
+    } else {
+      later(step);
+    }
   }
 
   @Override

@@ -185,7 +185,7 @@ final class FrontEnd {
     machine.afterMs(
         BROKER_TIMEOUT_MS,
         () -> response.completeExceptionally(new TimeoutException(api.name + " has timed out")));
-    return response;
+    return cluster.mutation().sent(process, broker, request, response);
   }
 
   /** Stops the coordinators, before the replicas are closed. */

@@ -53,13 +53,14 @@ final class SimulatedActorSystem {
   static ActorSystem<Void> start(BrokerProcess process, Path decisions, QuorumSetup quorum) {
     Machine machine = process.machine();
     SimulatedThreads threads = process.threads();
+    Config config = process.cluster().mutation().actorConfig(CONFIG);
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
             "ritsem",
             ActorSystemSetup.create(
                 BootstrapSetup.create(
-                    Optional.of(WITHOUT_RESOURCES), Optional.of(CONFIG), Optional.empty()),
+                    Optional.of(WITHOUT_RESOURCES), Optional.of(config), Optional.empty()),
                 threads,
                 quorum,
                 new ObservedJournal.Owner(process),

@@ -16,7 +16,6 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.hosting.LocalReplicas;
-import dev.ritsem.broker.replication.hosting.ReplicaHost;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -81,7 +80,7 @@ final class SimulatedBroker {
                 controller,
                 control.session()::brokerEpoch,
                 cluster.random()::nextLong,
-                ReplicaHost.spawned(),
+                cluster.mutation().replicaHost(),
                 List.of(new KeyIndexExtension(Runtime.getRuntime().maxMemory()))));
     FrontEnd.Parts parts =
         new FrontEnd.Parts(threads, system, images, controller, replicas, memory);

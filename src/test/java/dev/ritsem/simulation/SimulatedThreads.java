@@ -31,11 +31,13 @@ final class SimulatedThreads extends Setup {
 
   private final Machine machine;
   private final Random random;
+  private final ClusterMutation mutation;
   private final int life;
   private final List<EventLoop> loops = new ArrayList<>();
   private @Nullable EventLoop running;
 
-  SimulatedThreads(Machine machine, Random random) {
+  SimulatedThreads(Machine machine, Random random, ClusterMutation mutation) {
+    this.mutation = mutation;
     this.machine = machine;
     this.random = random;
     this.life = machine.life();
@@ -50,12 +52,17 @@ final class SimulatedThreads extends Setup {
 
   /** A pool for tasks that do not block. */
   ExecutorService pool() {
-    return new Pool(CPU);
+    return new Pool(after(CPU));
   }
 
   /** A pool for tasks that wait for the disk. */
   ExecutorService blockingPool() {
-    return new Pool(DISK);
+    return new Pool(mutation.blockingPool(machine, after(DISK)));
+  }
+
+  private Executor after(Delay delay) {
+    return task ->
+        machine.scheduler().afterUs(delay.drawUs(random), () -> machine.execute(life, task));
   }
 
   ScheduledExecutorService timer() {
@@ -77,11 +84,16 @@ final class SimulatedThreads extends Setup {
   /** A thread that runs its tasks in order. */
   final class EventLoop extends Endless {
     private final Deque<Runnable> backlog = new ArrayDeque<>();
+    private final Executor entrance = mutation.eventLoop(this, this::enqueue);
     private long lastDueUs;
     private long stalledUntilUs;
 
     @Override
     public void execute(Runnable task) {
+      entrance.execute(task);
+    }
+
+    private void enqueue(Runnable task) {
       long nowUs = machine.scheduler().nowUs();
       lastDueUs = Math.max(lastDueUs, nowUs + CPU.drawUs(random));
       machine.scheduler().afterUs(lastDueUs - nowUs, () -> runNow(task));
@@ -132,16 +144,16 @@ final class SimulatedThreads extends Setup {
     }
   }
 
-  private final class Pool extends Endless {
-    private final Delay delay;
+  private static final class Pool extends Endless {
+    private final Executor threads;
 
-    Pool(Delay delay) {
-      this.delay = delay;
+    Pool(Executor threads) {
+      this.threads = threads;
     }
 
     @Override
     public void execute(Runnable task) {
-      machine.scheduler().afterUs(delay.drawUs(random), () -> machine.execute(life, task));
+      threads.execute(task);
     }
   }
 

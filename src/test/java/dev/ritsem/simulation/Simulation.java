@@ -151,6 +151,7 @@ final class Simulation {
     FaultBudget budget = new FaultBudget(cluster);
     ClusterFaults faults = new ClusterFaults(cluster, budget);
     Operator operator = new Operator(cluster, faults, workload);
+    cluster.mutation().assembled(cluster);
     cluster.brokers().forEach(cluster::start);
     cluster.membership().start();
     operator.keepTopics();

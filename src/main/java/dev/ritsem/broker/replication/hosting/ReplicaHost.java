@@ -28,7 +28,12 @@ public abstract sealed class ReplicaHost permits SpawnedReplicas, ShardedReplica
 
   /** For a node without a cluster: its supervisor's children. */
   public static ReplicaHost spawned() {
-    return new SpawnedReplicas();
+    return spawned(WakingReplicas.STARTING_MAX);
+  }
+
+  /** The same with another {@link #wakingMax}. */
+  public static ReplicaHost spawned(int wakingMax) {
+    return new SpawnedReplicas(wakingMax);
   }
 
   /** For a member of a cluster, which must have the {@link #role} of its broker. */
@@ -47,6 +52,11 @@ public abstract sealed class ReplicaHost permits SpawnedReplicas, ShardedReplica
    */
   abstract Function<String, RecipientRef<ReplicaEntity.Command>> start(
       ActorContext<?> supervisor, BrokerId self, Factory replicas);
+
+  /** How many idle replicas of a log directory start at a time. */
+  int wakingMax() {
+    return WakingReplicas.STARTING_MAX;
+  }
 
   /** Whether the replicas stop because the cluster has shut this node out. */
   abstract boolean isShutOut(ActorSystem<?> system);

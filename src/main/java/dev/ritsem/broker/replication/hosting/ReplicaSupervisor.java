@@ -276,7 +276,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     this.assigner =
         new ReplicaAssigner(
             parts, replicas, idle, settling, offline, directoryChanges, reopenings, healing);
-    this.waking = new WakingReplicas(settling, assigner::startIdle);
+    this.waking = new WakingReplicas(parts.host().wakingMax(), settling, assigner::startIdle);
   }
 
   /** A failure restarts the node: only a start finds out what state the logs are in. */

@@ -9,6 +9,17 @@ import java.util.function.Function;
 
 /** Replicas as children of the node's supervisor. */
 final class SpawnedReplicas extends ReplicaHost {
+  private final int wakingMax;
+
+  SpawnedReplicas(int wakingMax) {
+    this.wakingMax = wakingMax;
+  }
+
+  @Override
+  int wakingMax() {
+    return wakingMax;
+  }
+
   @Override
   Function<String, RecipientRef<ReplicaEntity.Command>> start(
       ActorContext<?> supervisor, BrokerId self, Factory replicas) {

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class WakingReplicas {
   /** Per log directory, so that a slow disk does not delay the others. */
-  private static final int STARTING_MAX = 32;
+  static final int STARTING_MAX = 32;
 
   private record Line(PrefixTurns<ReplicaHandle> waiting, List<Start> starting) {}
 
@@ -23,10 +23,12 @@ final class WakingReplicas {
   private record Start(ReplicaHandle replica, long mark) {}
 
   private final Map<LogHome, Line> lines = new LinkedHashMap<>();
+  private final int startingMax;
   private final SettlingReplicas settling;
   private final Consumer<ReplicaHandle> start;
 
-  WakingReplicas(SettlingReplicas settling, Consumer<ReplicaHandle> start) {
+  WakingReplicas(int startingMax, SettlingReplicas settling, Consumer<ReplicaHandle> start) {
+    this.startingMax = startingMax;
     this.settling = settling;
     this.start = start;
   }
@@ -42,7 +44,7 @@ final class WakingReplicas {
   void startNext() {
     for (Line line : lines.values()) {
       line.starting().removeIf(one -> settling.hasApplied(one.replica(), one.mark()));
-      while (line.starting().size() < STARTING_MAX && !line.waiting().isEmpty()) {
+      while (line.starting().size() < startingMax && !line.waiting().isEmpty()) {
         ReplicaHandle next = line.waiting().remove();
         start.accept(next);
         if (!settling.hasApplied(next, settling.mark())) {

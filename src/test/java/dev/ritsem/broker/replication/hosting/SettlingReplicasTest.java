@@ -35,6 +35,7 @@ class SettlingReplicasTest {
     List<ReplicaHandle> started = new ArrayList<>();
     WakingReplicas waking =
         new WakingReplicas(
+            WakingReplicas.STARTING_MAX,
             settling,
             next -> {
               started.add(next);

@@ -557,7 +557,8 @@ final class PartitionCoordinator<
     appendDue = false;
     PartitionView view = partition.view();
     epochs.follow(view);
-    int batchBytesMax = view.config().batchRules().maxMessageBytes();
+    // The log also refuses a batch that exceeds a segment, and its writes would retry together.
+    int batchBytesMax = view.config().batchBytesMax();
     while (appends.hasNext()) {
       Batch batch = Objects.requireNonNull(appends.next(batchBytesMax, shared.clock().nowMs()));
       if (batch.batches() == null) {

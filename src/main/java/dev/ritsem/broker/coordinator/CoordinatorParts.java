@@ -7,6 +7,7 @@ import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
 
 /**
  * The dependencies that the coordinators of a topic's partitions share.
@@ -15,7 +16,7 @@ import java.util.concurrent.Executor;
  * @param <Q> requests
  * @param <M> the state machines
  * @param lease requests are answered only while it is valid
- * @param blockingIo executor that loads partitions
+ * @param loads see {@link CoordinatorLoads#of}
  * @param use under which the entities are charged to the memory budget
  * @param loopTurns for {@link CoordinatorTurns}, by the dispatcher that runs coordinators
  */
@@ -25,7 +26,7 @@ record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorSt
     StateMachineFactories<M> factories,
     Clock clock,
     LeadershipLease lease,
-    Executor blockingIo,
+    LongFunction<Executor> loads,
     MemoryBudget memory,
     MemoryUse use,
     AppendBacklog backlog,

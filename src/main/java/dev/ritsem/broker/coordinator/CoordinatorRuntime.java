@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +82,7 @@ public final class CoordinatorRuntime<
    *
    * @param lease requests are accepted and answered only while it is valid; afterwards another
    *     broker may be the coordinator
-   * @param blockingIo executor that loads partitions
+   * @param loads see {@link CoordinatorLoads#of}
    * @param dispatcher runs the actors of partitions and entities
    * @param use under which the entities are charged to the memory budget
    */
@@ -91,7 +92,7 @@ public final class CoordinatorRuntime<
       Replicas replicas,
       LeadershipLease lease,
       Clock clock,
-      Executor blockingIo,
+      LongFunction<Executor> loads,
       Function<TopicIdPartition, DispatcherSelector> dispatcher,
       MemoryBudget memory,
       MemoryUse use) {}
@@ -116,7 +117,7 @@ public final class CoordinatorRuntime<
             factories,
             parts.clock(),
             parts.lease(),
-            parts.blockingIo(),
+            parts.loads(),
             parts.memory(),
             parts.use(),
             new AppendBacklog(parts.memory().limit()),

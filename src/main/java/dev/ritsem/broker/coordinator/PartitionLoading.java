@@ -139,7 +139,8 @@ final class PartitionLoading<
             shared.format(), factory, shared.settings().loadBufferBytes(), () -> stopped);
     getContext()
         .pipeToSelf(
-            CompletableFuture.supplyAsync(() -> loader.load(log), shared.blockingIo()),
+            CompletableFuture.supplyAsync(
+                () -> loader.load(log), shared.loads().apply(log.sizeInBytes())),
             LoadEnded::new);
   }
 

@@ -81,7 +81,7 @@ final class CoordinatorFixture {
                 new ReplicasInMemory(partitions),
                 lease::get,
                 SystemClock.INSTANCE,
-                loads,
+                bytes -> loads,
                 id -> DispatcherSelector.defaultDispatcher(),
                 memory,
                 MemoryUse.GROUPS),

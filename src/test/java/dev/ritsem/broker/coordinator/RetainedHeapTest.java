@@ -486,7 +486,7 @@ class RetainedHeapTest {
                   StateMachineFactories.always(factory),
                   clock,
                   LeadershipLease.ALWAYS,
-                  Runnable::run,
+                  bytes -> Runnable::run,
                   memory,
                   MemoryUse.GROUPS,
                   new AppendBacklog(Long.MAX_VALUE),

@@ -83,7 +83,7 @@ public final class SimulatedLeadership<
                 StateMachineFactories.always(factory),
                 clock,
                 LeadershipLease.ALWAYS,
-                Runnable::run,
+                bytes -> Runnable::run,
                 MemoryBudget.unlimited(),
                 MemoryUse.GROUPS,
                 new AppendBacklog(Long.MAX_VALUE),

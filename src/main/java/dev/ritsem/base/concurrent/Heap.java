@@ -2,12 +2,25 @@ package dev.ritsem.base.concurrent;
 
 /** The heap of a JVM, as far as a node watches it. Tests replace it. */
 public interface Heap {
+  /** Above this share of the heap after a collection, the budget's estimates cannot be trusted. */
+  double NEARLY_FULL = 0.85;
+
   /** The heap of this JVM. */
   Heap REAL =
       new Heap() {
         @Override
         public boolean isFullerThan(double share) {
           return HeapExhaustion.isFullerThan(share);
+        }
+
+        @Override
+        public boolean mayBeFullerThan(double share) {
+          return HeapExhaustion.mayBeFullerThan(share);
+        }
+
+        @Override
+        public long allocatedByThisThread() {
+          return ThreadAllocations.bytes();
         }
 
         @Override
@@ -18,6 +31,12 @@ public interface Heap {
 
   /** Whether the last full collection has left more than this share in use, from 0 to 1. */
   boolean isFullerThan(double share);
+
+  /** The same at this moment, including the garbage that only a full collection frees. */
+  boolean mayBeFullerThan(double share);
+
+  /** The bytes that the current thread has ever allocated; always -1 if the JVM does not tell. */
+  long allocatedByThisThread();
 
   /** Runs a full collection. Blocks. */
   void collect();

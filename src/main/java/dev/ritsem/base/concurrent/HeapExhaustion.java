@@ -35,10 +35,20 @@ public final class HeapExhaustion {
 
   /** See {@link Heap#isFullerThan}. */
   static boolean isFullerThan(double share) {
-    // This spares a node with enough memory the start of the management beans.
+    return isHalfUsed() && isOldGenerationFullerThan(share);
+  }
+
+  /** See {@link Heap#mayBeFullerThan}. */
+  static boolean mayBeFullerThan(double share) {
+    return isHalfUsed()
+        && ManagementFactory.getMemoryPoolMXBeans().stream()
+            .anyMatch(pool -> isOldGeneration(pool) && isFullerThan(share, pool.getUsage()));
+  }
+
+  /** This spares a node with enough memory the start of the management beans. */
+  private static boolean isHalfUsed() {
     Runtime jvm = Runtime.getRuntime();
-    return jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 2
-        && isOldGenerationFullerThan(share);
+    return jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 2;
   }
 
   private static boolean isOldGenerationFullerThan(double share) {
@@ -50,9 +60,7 @@ public final class HeapExhaustion {
     return pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported();
   }
 
-  static boolean isFullerThan(double share, @Nullable MemoryUsage afterCollection) {
-    return afterCollection != null
-        && afterCollection.getMax() > 0
-        && afterCollection.getUsed() > share * afterCollection.getMax();
+  static boolean isFullerThan(double share, @Nullable MemoryUsage usage) {
+    return usage != null && usage.getMax() > 0 && usage.getUsed() > share * usage.getMax();
   }
 }

@@ -74,6 +74,7 @@ public final class MemoryBudget {
   private final long limit;
   private final long durableLimit;
   private final SharedBudget<String> transients;
+  private final @Nullable HeapGuard guard;
 
   /** Guarded by this, like all below. Without empty accounts. */
   private final Map<String, Account> accounts = new HashMap<>();
@@ -270,7 +271,13 @@ public final class MemoryBudget {
     }
   }
 
+  /** A budget that relies on estimates alone. */
   public MemoryBudget(long limit) {
+    this(limit, null);
+  }
+
+  public MemoryBudget(long limit, @Nullable HeapGuard guard) {
+    this.guard = guard;
     this.limit = limit;
     this.durableLimit = limit - limit / TRANSIENT_PART;
     this.transientLimit = limit;
@@ -282,6 +289,11 @@ public final class MemoryBudget {
   /** A budget that refuses nothing. */
   public static MemoryBudget unlimited() {
     return new MemoryBudget(Long.MAX_VALUE / STEPS);
+  }
+
+  /** For an account's work on schemas, which the {@link HeapGuard} also measures. */
+  public PeakMemory newPeakMemory(String account) {
+    return new PeakMemory(transients, account, guard);
   }
 
   /** Where transient holdings are claimed, by account. */

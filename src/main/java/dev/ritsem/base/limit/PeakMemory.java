@@ -27,7 +27,7 @@ public final class PeakMemory implements AutoCloseable {
     SCHEMA,
     /** A second one, which it is compared with. */
     OTHER_SCHEMA,
-    /** What their comparison remembers. */
+    /** What their comparison remembers, or the options of a descriptor. */
     COMPARISON;
 
     /** Schemas can take more than a quarter of the heap, so they never exceed the budget. */
@@ -43,10 +43,15 @@ public final class PeakMemory implements AutoCloseable {
     private NoMemoryNow(String what) {
       super("The broker has no memory for " + what + " at the moment", null, false, false);
     }
+
+    static NoMemoryNow forSchema() {
+      return new NoMemoryNow("such a large schema");
+    }
   }
 
   private final @Nullable SharedBudget<String> budget;
   private final String account;
+  private final @Nullable HeapGuard guard;
 
   /** The largest buffer of each kind. Null, like the claim, until a large one is held. */
   private @Nullable Map<Buffer, Long> largest;
@@ -58,6 +63,11 @@ public final class PeakMemory implements AutoCloseable {
    *     nothing
    */
   public PeakMemory(@Nullable SharedBudget<String> budget, String account) {
+    this(budget, account, null);
+  }
+
+  PeakMemory(@Nullable SharedBudget<String> budget, String account, @Nullable HeapGuard guard) {
+    this.guard = guard;
     this.budget = budget;
     this.account = account;
   }
@@ -65,6 +75,24 @@ public final class PeakMemory implements AutoCloseable {
   /** For an operation whose batches are small, or charged otherwise. */
   public static PeakMemory uncharged() {
     return new PeakMemory(null, MemoryBudget.NODE);
+  }
+
+  /**
+   * Runs work on schemas as one operation of the {@link HeapGuard}, or as a part of the one that
+   * this thread is in. Not for event loops: it may block for a garbage collection.
+   */
+  public <T, E extends Exception> T guarded(HeapGuard.Work<T, E> work) throws E {
+    return HeapGuard.run(guard, this, work);
+  }
+
+  /** The same for a task without a result. */
+  public void runGuarded(Runnable task) {
+    var unused =
+        guarded(
+            () -> {
+              task.run();
+              return true;
+            });
   }
 
   /**
@@ -86,7 +114,7 @@ public final class PeakMemory implements AutoCloseable {
       claim =
           kind.isOfSchemas() ? budget.tryPinIfItFits(account, sum) : budget.tryPin(account, sum);
       if (claim == null) {
-        throw new NoMemoryNow(kind.isOfSchemas() ? "such a large schema" : "another large batch");
+        throw kind.isOfSchemas() ? NoMemoryNow.forSchema() : new NoMemoryNow("another large batch");
       }
       largest = wanted;
     }

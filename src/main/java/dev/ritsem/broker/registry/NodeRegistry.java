@@ -326,7 +326,7 @@ public final class NodeRegistry {
                 .execute(
                     () -> {
                       try (memory) {
-                        task.run();
+                        memory.runGuarded(task);
                       }
                     });
     // One stage: a second would run on the calling event loop if the first had already completed.
@@ -338,7 +338,7 @@ public final class NodeRegistry {
 
   /** For the schemas that are parsed for an account. */
   PeakMemory newPeakMemory(String account) {
-    return new PeakMemory(parts.memory().transients(), account);
+    return parts.memory().newPeakMemory(account);
   }
 
   private RegistrySession session(

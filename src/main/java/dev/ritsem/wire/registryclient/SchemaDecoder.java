@@ -121,7 +121,7 @@ public final class SchemaDecoder {
         new KnownSchemas(
             account ->
                 id -> {
-                  try (PeakMemory memory = new PeakMemory(budget.transients(), account)) {
+                  try (PeakMemory memory = budget.newPeakMemory(account)) {
                     return registries.apply(account).read(id, memory);
                   }
                 },

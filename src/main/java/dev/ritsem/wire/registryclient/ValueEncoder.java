@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /**
@@ -49,13 +50,17 @@ public record ValueEncoder(int id, ParsedSchema schema) {
           .build();
 
   /**
-   * With the latest schema of the values of a topic; empty if the registry has none.
+   * Uses the latest schema of the values of a topic; empty if the registry has none.
    *
    * @param threads wait for the registry
-   * @param memory is charged while the schema is parsed
+   * @param memory is charged while the schema is parsed and used
    */
-  public static CompletionStage<Optional<ValueEncoder>> ofValues(
-      String topic, RemoteRegistry registry, Executor threads, PeakMemory memory) {
+  public static <T> CompletionStage<Optional<T>> ofValues(
+      String topic,
+      RemoteRegistry registry,
+      Executor threads,
+      PeakMemory memory,
+      Function<ValueEncoder, T> use) {
     return registry
         .call(
             "GET /subjects/{subject}/versions/{version}",
@@ -65,7 +70,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
         .thenApplyAsync(
             latest -> {
               try (memory) {
-                return Optional.of(read(latest, registry, memory));
+                return Optional.of(use.apply(read(latest, registry, memory)));
               }
             },
             threads)
@@ -74,10 +79,10 @@ public record ValueEncoder(int id, ParsedSchema schema) {
                 failure != null
                         && CompletionCause.of(failure) instanceof RegistryException fault
                         && fault.status() == NOT_FOUND
-                    ? CompletableFuture.completedFuture(Optional.<ValueEncoder>empty())
+                    ? CompletableFuture.completedFuture(Optional.<T>empty())
                     : failure == null
                         ? CompletableFuture.completedFuture(found)
-                        : CompletableFuture.<Optional<ValueEncoder>>failedFuture(failure))
+                        : CompletableFuture.<Optional<T>>failedFuture(failure))
         .thenCompose(found -> found);
   }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.schema;
 
+import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.PeakMemory;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,9 @@ final class AvroComparison {
 
   /** What is remembered of two records that were compared. */
   private static final int PAIR_BYTES = 32;
+
+  /** A name in {@link #branches}, without its characters. */
+  private static final int BRANCH_BYTES = 170;
 
   /** The symbols and aliases that count as one step. */
   private static final int NAMES_PER_STEP = 16;
@@ -82,6 +86,7 @@ final class AvroComparison {
   }
 
   private boolean canRead(Schema reader, Schema writer, ValuePlace place) {
+    HeapGuard.checkpoint();
     if (++steps > STEPS_MAX || depth >= DEPTH_MAX) {
       throw new SchemaLimitException(
           String.format(
@@ -145,6 +150,7 @@ final class AvroComparison {
               Map<String, List<Schema>> names = new HashMap<>();
               for (Schema branch : one.getTypes()) {
                 for (String name : isNamed(branch) ? names(branch) : Set.of("")) {
+                  memory.add(BRANCH_BYTES + (long) Character.BYTES * name.length());
                   names.computeIfAbsent(name, key -> new ArrayList<>()).add(branch);
                 }
               }

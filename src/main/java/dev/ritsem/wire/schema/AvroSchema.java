@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.PeakMemory;
 import java.io.ByteArrayOutputStream;
@@ -87,6 +88,7 @@ final class AvroSchema implements ParsedSchema {
 
     @Override
     public Result validate(@Nullable String name) {
+      HeapGuard.checkpoint();
       Result result = UTF_VALIDATOR.validate(name);
       if (result.isOK() || name == null || name.isEmpty()) {
         return result;

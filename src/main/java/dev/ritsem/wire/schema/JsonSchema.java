@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,6 +62,7 @@ final class JsonSchema implements ParsedSchema {
   }
 
   private static JsonNode read(String text, String what) throws InvalidSchemaException {
+    HeapGuard.checkpoint();
     String reason = "it must be an object or a boolean";
     try {
       JsonNode schema = JsonText.read(text);

@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.PeakMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,9 +77,19 @@ final class JsonSchemaComparison {
     this.memory = new SchemaMemory(peak, PeakMemory.Buffer.COMPARISON);
     this.reader = reader;
     this.writer = writer;
-    this.read = new JsonSchemaValidator(reader);
-    this.written = new JsonSchemaValidator(writer);
+    this.read =
+        new JsonSchemaValidator(
+            reader, JsonSchemaComparison::checkHeap, new JsonSchemaPatterns(memory));
+    this.written =
+        new JsonSchemaValidator(
+            writer, JsonSchemaComparison::checkHeap, new JsonSchemaPatterns(memory));
     this.keywords = new JsonSchemaKeywordComparison(this, problems, policy);
+  }
+
+  /** Takes the place of a validator's deadline, which a comparison does not have. */
+  private static boolean checkHeap() {
+    HeapGuard.checkpoint();
+    return false;
   }
 
   /** One sentence for each problem. */
@@ -115,8 +126,13 @@ final class JsonSchemaComparison {
     }
   }
 
+  SchemaMemory memory() {
+    return memory;
+  }
+
   /** Counts a piece of work. */
   void step() {
+    HeapGuard.checkpoint();
     read(READS_PER_STEP);
   }
 
@@ -282,6 +298,7 @@ final class JsonSchemaComparison {
   }
 
   private JsonNode without(JsonNode schema, String keyword) {
+    HeapGuard.checkpoint();
     ObjectNode copy = ((ObjectNode) schema).objectNode();
     copy.setAll((ObjectNode) schema);
     originals.put(copy, whole(schema));
@@ -356,6 +373,6 @@ final class JsonSchemaComparison {
   /** Whether two schemas say the same, wherever their references lead. */
   boolean areSame(@Nullable JsonNode now, @Nullable JsonNode before) {
     read(1);
-    return new JsonSchemaEquality(reader, writer, this::step).areSame(now, before);
+    return new JsonSchemaEquality(reader, writer, this::step, memory).areSame(now, before);
   }
 }

@@ -21,6 +21,9 @@ final class JsonSchemaEquality {
   private static final int DIGITS_PER_STEP = 100;
   private static final int CHARACTERS_PER_STEP = 1_000;
 
+  /** A pair with its place in the queue. */
+  private static final long PAIR_BYTES = 32;
+
   /** What a node is. Only schemas have notes: a property or a constant may have any name. */
   private enum Kind {
     /** A schema, or an array of them. */
@@ -48,6 +51,7 @@ final class JsonSchemaEquality {
   private final LinkedJsonSchema reader;
   private final LinkedJsonSchema writer;
   private final Runnable step;
+  private final SchemaMemory memory;
   private final Deque<Pair> open = new ArrayDeque<>();
 
   /** Targets of references whose comparison has begun. */
@@ -58,7 +62,9 @@ final class JsonSchemaEquality {
    *
    * @param step counts the work
    */
-  JsonSchemaEquality(LinkedJsonSchema reader, LinkedJsonSchema writer, Runnable step) {
+  JsonSchemaEquality(
+      LinkedJsonSchema reader, LinkedJsonSchema writer, Runnable step, SchemaMemory memory) {
+    this.memory = memory;
     this.reader = reader;
     this.writer = writer;
     this.step = step;
@@ -72,7 +78,9 @@ final class JsonSchemaEquality {
     compareLater(new Pair(now, before, Kind.SCHEMA));
     while (!open.isEmpty()) {
       Pair pair = open.remove();
+      memory.free(PAIR_BYTES);
       if (!areSame(pair)) {
+        memory.free(PAIR_BYTES * open.size());
         return false;
       }
     }
@@ -82,6 +90,7 @@ final class JsonSchemaEquality {
   /** Counts the pair now, because many more can wait than are ever compared. */
   private void compareLater(Pair pair) {
     step.run();
+    memory.add(PAIR_BYTES);
     open.add(pair);
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import dev.ritsem.base.limit.HeapGuard;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -97,6 +98,7 @@ final class JsonSchemaLinker {
 
   private void read() throws InvalidSchemaException {
     while (!open.isEmpty()) {
+      HeapGuard.checkpoint();
       Place place = open.remove();
       String base = name(place);
       for (Map.Entry<String, JsonNode> keyword : place.schema().properties()) {

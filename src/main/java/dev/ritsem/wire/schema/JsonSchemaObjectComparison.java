@@ -13,24 +13,26 @@ import java.util.stream.Stream;
 final class JsonSchemaObjectComparison {
   private static final String UNEVALUATED = "unevaluatedProperties";
 
+  /** A name in a set that is kept while deeper levels are compared. */
+  private static final long NAME_BYTES = 56;
+
   private final JsonSchemaComparison comparison;
   private final Problems problems;
   private final boolean isLenient;
-  private final JsonSchemaPatterns patterns = new JsonSchemaPatterns();
+  private final JsonSchemaPatterns patterns;
 
   JsonSchemaObjectComparison(
       JsonSchemaComparison comparison, Problems problems, CompatibilityPolicy policy) {
     this.comparison = comparison;
     this.problems = problems;
+    this.patterns = new JsonSchemaPatterns(comparison.memory());
     this.isLenient = policy == CompatibilityPolicy.LENIENT;
   }
 
   /** Whether a schema of the reader accepts all objects that fit the writer's schemas. */
   boolean accept(JsonNode now, List<JsonNode> before, ValuePlace place) {
     boolean isAccepted = required(now, before, place);
-    for (String name : names(Stream.concat(Stream.of(now), before.stream()).toList())) {
-      isAccepted &= property(name, now, before, place.inside(name));
-    }
+    isAccepted &= properties(now, before, place);
     isAccepted &= others(now, before, place.inside("*"));
     for (String keyword : List.of("propertyNames", UNEVALUATED)) {
       if (now.has(keyword)
@@ -42,6 +44,17 @@ final class JsonSchemaObjectComparison {
     }
     isAccepted &= keepsEvaluated(now, before, place);
     isAccepted &= dependencies(now, before, place);
+    return isAccepted;
+  }
+
+  private boolean properties(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    Set<String> names = names(Stream.concat(Stream.of(now), before.stream()).toList());
+    comparison.memory().add(NAME_BYTES * names.size());
+    boolean isAccepted = true;
+    for (String name : names) {
+      isAccepted &= property(name, now, before, place.inside(name));
+    }
+    comparison.memory().free(NAME_BYTES * names.size());
     return isAccepted;
   }
 
@@ -60,7 +73,10 @@ final class JsonSchemaObjectComparison {
     // The comparison may be about one of the writer's alternatives only.
     names.retainAll(names(comparison.ofWriter(before)));
     boolean isInner = false;
-    for (JsonNode schema : comparison.ofReader(now, before, place)) {
+    comparison.memory().add(NAME_BYTES * names.size());
+    List<JsonNode> ofReader = comparison.ofReader(now, before, place);
+    comparison.memory().free(NAME_BYTES * names.size());
+    for (JsonNode schema : ofReader) {
       if (schema.has("additionalProperties") || (schema.has(UNEVALUATED) && isInner)) {
         return true;
       }

@@ -17,12 +17,16 @@ final class JsonSchemaPatterns {
   /** Compiling a pattern takes as long as matching it with so many characters. */
   private static final long COMPILING_WORK = 100;
 
-  /** Of all compiled patterns together: some 10 MB at most. */
+  /** Of all compiled patterns together: some 13 MB at most. */
   private static final long TOTAL_SIZE_MAX = 100_000;
 
   /** A pattern keeps the states of its matches, each with a slot for each group. */
   private static final long SLOTS_PER_SIZE = 12;
 
+  /** Measured with Unicode classes, which take the most. */
+  private static final long BYTES_PER_SIZE = 130;
+
+  private final SchemaMemory memory;
   private final Map<String, Compiled> patterns = new HashMap<>();
   private long totalSize;
   private long work;
@@ -33,6 +37,14 @@ final class JsonSchemaPatterns {
    * @param pattern null if RE2 does not know it
    */
   private record Compiled(@Nullable ClientPattern pattern, int size) {}
+
+  JsonSchemaPatterns() {
+    this(SchemaMemory.uncharged());
+  }
+
+  JsonSchemaPatterns(SchemaMemory memory) {
+    this.memory = memory;
+  }
 
   /** Whether a pattern can be matched. Others, such as those that look ahead, match every text. */
   boolean isKnown(String regex) {
@@ -59,11 +71,13 @@ final class JsonSchemaPatterns {
       known = compile(regex);
       long groups = known.pattern() == null ? 0 : known.pattern().groupCount();
       long keptSize = known.size() + groups * known.size() / SLOTS_PER_SIZE;
-      totalSize += keptSize;
-      if (totalSize > TOTAL_SIZE_MAX) {
+      if (totalSize + keptSize > TOTAL_SIZE_MAX) {
         patterns.clear();
-        totalSize = keptSize;
+        memory.free(BYTES_PER_SIZE * totalSize);
+        totalSize = 0;
       }
+      totalSize += keptSize;
+      memory.add(BYTES_PER_SIZE * keptSize);
       patterns.put(regex, known);
       count(COMPILING_WORK * (known.size() + regex.length()));
     }

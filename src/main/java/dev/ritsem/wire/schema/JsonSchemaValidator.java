@@ -45,7 +45,7 @@ final class JsonSchemaValidator {
 
   private final LinkedJsonSchema schema;
   private final BooleanSupplier isTimeUp;
-  private final JsonSchemaPatterns patterns = new JsonSchemaPatterns();
+  private final JsonSchemaPatterns patterns;
 
   /** The values of each {@code enum}, as {@link JsonText#key} gives them. */
   private final IdentityHashMap<JsonNode, Set<String>> values = new IdentityHashMap<>();
@@ -59,6 +59,12 @@ final class JsonSchemaValidator {
   }
 
   JsonSchemaValidator(LinkedJsonSchema schema, BooleanSupplier isTimeUp) {
+    this(schema, isTimeUp, new JsonSchemaPatterns());
+  }
+
+  JsonSchemaValidator(
+      LinkedJsonSchema schema, BooleanSupplier isTimeUp, JsonSchemaPatterns patterns) {
+    this.patterns = patterns;
     this.schema = schema;
     this.isTimeUp = isTimeUp;
   }

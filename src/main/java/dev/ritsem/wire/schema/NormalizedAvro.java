@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.HeapGuard;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -48,6 +49,7 @@ final class NormalizedAvro {
   }
 
   private static void sortType(JsonNode schema) {
+    HeapGuard.checkpoint();
     if (schema instanceof ArrayNode union) {
       union.forEach(NormalizedAvro::sortType);
     } else if (schema instanceof ObjectNode type) {

@@ -311,6 +311,11 @@ final class ProtobufBudget {
     return fits ? field : null;
   }
 
+  /** All that was counted. */
+  long bytes() {
+    return bytes;
+  }
+
   private void add(long more) {
     bytes += more;
     if (bytes > bytesMax) {

@@ -8,6 +8,7 @@ import com.squareup.wire.schema.ProtoFile;
 import com.squareup.wire.schema.ProtoType;
 import com.squareup.wire.schema.Schema;
 import com.squareup.wire.schema.Type;
+import dev.ritsem.base.limit.HeapGuard;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -73,6 +74,7 @@ final class ProtobufComparison {
 
   private void run() {
     while (!open.isEmpty() && !problems.isFull()) {
+      HeapGuard.checkpoint();
       ProtoType name = open.remove();
       if (reader.getType(name) instanceof MessageType now
           && writer.getType(name) instanceof MessageType before) {

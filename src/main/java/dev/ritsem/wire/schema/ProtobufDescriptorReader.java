@@ -23,6 +23,7 @@ import com.squareup.wire.schema.internal.parser.RpcElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import dev.ritsem.base.LetterCase;
+import dev.ritsem.base.limit.HeapGuard;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,6 +117,7 @@ final class ProtobufDescriptorReader {
   }
 
   private MessageElement message(DescriptorProto message, String outer) {
+    HeapGuard.checkpoint();
     String scope = ProtobufScopes.inside(outer, message.getName());
     int declared = message.getNestedTypeCount();
     Map<String, DescriptorProto> maps = new HashMap<>();
@@ -197,6 +199,7 @@ final class ProtobufDescriptorReader {
   }
 
   private FieldElement field(FieldDescriptorProto field) {
+    HeapGuard.checkpoint();
     Field.Label label =
         switch (field.getLabel()) {
           case LABEL_REPEATED -> Field.Label.REPEATED;

@@ -26,6 +26,7 @@ import com.squareup.wire.schema.internal.parser.RpcElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import dev.ritsem.base.LetterCase;
+import dev.ritsem.base.limit.HeapGuard;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -279,6 +280,7 @@ final class ProtobufDescriptorWriter {
   }
 
   private void options(List<OptionElement> given, String scope, Supplier<Message.Builder> target) {
+    HeapGuard.checkpoint();
     if (options != null && !given.isEmpty()) {
       options.compile(given, scope, target.get());
     }

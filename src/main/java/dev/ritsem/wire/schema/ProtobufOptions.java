@@ -10,6 +10,8 @@ import com.google.protobuf.TextFormat;
 import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.OptionElement.Kind;
 import com.squareup.wire.schema.internal.parser.OptionElement.OptionPrimitive;
+import dev.ritsem.base.limit.HeapGuard;
+import dev.ritsem.base.limit.PeakMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +30,8 @@ final class ProtobufOptions {
   private final long messageBytes;
   private final long constantBytes;
   private final ProtobufBudget budget;
+  private final SchemaMemory memory =
+      new SchemaMemory(HeapGuard.currentMemory(), PeakMemory.Buffer.COMPARISON);
   private long characters;
 
   /** For compiling the options of one file. */
@@ -45,6 +49,7 @@ final class ProtobufOptions {
    */
   void compile(List<OptionElement> options, String scope, Message.Builder target) {
     for (OptionElement option : options) {
+      HeapGuard.checkpoint();
       String value = ProtobufText.value(option.getKind(), option.getValue());
       String name =
           option.isParenthesized()
@@ -59,7 +64,9 @@ final class ProtobufOptions {
         throw new SchemaLimitException("its options are too long once each range has its own");
       }
       try {
+        long counted = budget.bytes();
         budget.addText(value, messageBytes, elementBytes(option, scope));
+        memory.add(budget.bytes() - counted);
         Message.Builder one = target.getDefaultInstanceForType().newBuilderForType();
         TextFormat.merge(name + ": " + value, extensions, one);
         target.mergeFrom(one.buildPartial());
@@ -124,6 +131,7 @@ final class ProtobufOptions {
   }
 
   private static Object value(FieldDescriptor field, Object value) {
+    HeapGuard.checkpoint();
     if (value instanceof List<?> members) {
       return members.stream().map(member -> value(field, member)).toList();
     }

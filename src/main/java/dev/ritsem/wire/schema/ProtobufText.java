@@ -15,6 +15,7 @@ import com.squareup.wire.schema.internal.parser.RpcElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import dev.ritsem.base.LetterCase;
+import dev.ritsem.base.limit.HeapGuard;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -241,6 +242,7 @@ final class ProtobufText {
 
   /** The value of an option, which is also valid in Protobuf's text format. */
   static String value(OptionElement.@Nullable Kind kind, @Nullable Object value) {
+    HeapGuard.checkpoint();
     if (value instanceof OptionElement.OptionPrimitive primitive) {
       return value(primitive.getKind(), primitive.getValue());
     }
@@ -312,6 +314,7 @@ final class ProtobufText {
   }
 
   private void line(String content) {
+    HeapGuard.checkpoint();
     text.append("  ".repeat(depth)).append(content).append('\n');
     if (text.length() > SchemaType.TOTAL_LENGTH_MAX) {
       throw new SchemaLimitException(

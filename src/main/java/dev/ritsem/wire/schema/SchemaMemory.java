@@ -1,5 +1,6 @@
 package dev.ritsem.wire.schema;
 
+import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.PeakMemory;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,10 @@ final class SchemaMemory {
   /**
    * To be called before the memory is allocated.
    *
-   * @throws PeakMemory.NoMemoryNow if the budget has no room
+   * @throws PeakMemory.NoMemoryNow if the budget or the heap has no room
    */
   void add(long more) {
+    HeapGuard.checkpoint();
     bytes += more;
     long wanted = bytes * PEAK_PERCENT / 100;
     if (wanted > held) {
@@ -48,10 +50,16 @@ final class SchemaMemory {
     }
   }
 
+  /** Lets later growth use memory that was added. The charge stays at its peak. */
+  void free(long less) {
+    bytes -= less;
+  }
+
   /** Parsers take any exception for a sign of an invalid text, which a refusal is not. */
   void throwIfRefused() {
     if (refusal != null) {
       throw refusal;
     }
+    HeapGuard.checkpoint();
   }
 }

@@ -100,7 +100,11 @@ public enum SchemaType {
       String text, List<ReferencedSchema> references, PeakMemory peak, PeakMemory.Buffer kind)
       throws InvalidSchemaException {
     checkSize(text, references);
-    SchemaMemory memory = new SchemaMemory(peak, kind);
+    return peak.guarded(() -> parse(text, references, new SchemaMemory(peak, kind)));
+  }
+
+  private ParsedSchema parse(String text, List<ReferencedSchema> references, SchemaMemory memory)
+      throws InvalidSchemaException {
     memory.add(weight(text, references) * SchemaCache.BYTES_PER_CHARACTER);
     try {
       // The libraries of a type are loaded with its first schema.

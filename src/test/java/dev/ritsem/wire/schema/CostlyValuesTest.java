@@ -307,7 +307,7 @@ class CostlyValuesTest {
     int[] steps = {0};
 
     assertThat(
-            new JsonSchemaEquality(now, before, () -> steps[0]++)
+            new JsonSchemaEquality(now, before, () -> steps[0]++, SchemaMemory.uncharged())
                 .areSame(now.root(), before.root()))
         .isFalse();
     assertThat(steps[0]).isGreaterThan(1_000);

@@ -13,6 +13,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.file.FileFaults;
+import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.ClockAndRandomness;
@@ -151,7 +152,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     this.sources = ClockAndRandomness.of(machine.clock(), new SecureRandom());
     this.disk = machine.disk();
     this.heap = machine.heap();
-    this.memory = new MemoryBudget(MemoryArea.ACCOUNTS.bytes(settings));
+    this.memory =
+        new MemoryBudget(MemoryArea.ACCOUNTS.bytes(settings), new HeapGuard(heap, machine.clock()));
     this.ports = Map.copyOf(ports);
     this.metrics = metrics;
     this.restarts = restarts;

@@ -21,9 +21,6 @@ public final class MemoryWatch {
 
   private static final Logger logger = LoggerFactory.getLogger("Memory");
 
-  /** Above this share of the heap after a collection, the budget's estimates cannot be trusted. */
-  private static final double NEARLY_FULL = 0.85;
-
   private static final Duration MEASUREMENT_INTERVAL = Duration.ofSeconds(5);
 
   /** How long a shortage stays in the health report, and how often it is logged. */
@@ -77,12 +74,12 @@ public final class MemoryWatch {
   }
 
   private void checkHeap(long now) {
-    if (heap.isFullerThan(NEARLY_FULL) && isDue(collectedAt, COLLECTION_INTERVAL, now)) {
+    if (heap.isFullerThan(Heap.NEARLY_FULL) && isDue(collectedAt, COLLECTION_INTERVAL, now)) {
       collectedAt = now;
       heap.collect();
     }
     boolean was = isNearlyFull;
-    isNearlyFull = heap.isFullerThan(NEARLY_FULL);
+    isNearlyFull = heap.isFullerThan(Heap.NEARLY_FULL);
     budget.heapIsNearlyFull(isNearlyFull);
     if (was && !isNearlyFull) {
       logger.info("The heap has room again: accepting new state");

@@ -102,13 +102,12 @@ final class RecordActions {
       JsonNode value, String topic, boolean withSchema, UserCluster cluster) {
     return withSchema && value.isTextual()
         ? cluster
-            .schema(topic)
+            .withSchema(
+                topic, schema -> schema.encode(value.asText(), cluster.parts().node().clock()))
             .thenApply(
-                schema ->
-                    schema
-                        .orElseThrow(
-                            () -> new InvalidRequestException("The topic no longer has a schema."))
-                        .encode(value.asText(), cluster.parts().node().clock()))
+                encoded ->
+                    encoded.orElseThrow(
+                        () -> new InvalidRequestException("The topic no longer has a schema.")))
         : CompletableFuture.completedFuture(bytes(value));
   }
 
@@ -122,9 +121,8 @@ final class RecordActions {
   /** The schema with which values can be written; an empty list if the topic has none. */
   static CompletionStage<?> schema(HttpCall call, UserCluster cluster) {
     return cluster
-        .schema(call.part("topic"))
-        .thenApply(
-            found -> found.stream().map(one -> new ValueSchema(one.id(), one.example())).toList());
+        .withSchema(call.part("topic"), one -> new ValueSchema(one.id(), one.example()))
+        .thenApply(found -> found.stream().toList());
   }
 
   /** Null for a part that the record does not have. */

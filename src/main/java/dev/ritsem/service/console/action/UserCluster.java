@@ -1,6 +1,5 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.internal.admin.ClusterGroups;
@@ -14,6 +13,7 @@ import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The cluster for one user of the console. */
 record UserCluster(RequestAccess user, Parts parts) {
@@ -50,13 +50,14 @@ record UserCluster(RequestAccess user, Parts parts) {
     return new RemoteRegistry(brokers(), parts.node().nodeId());
   }
 
-  /** The latest schema of a topic's values, to write with; empty if there is none. */
-  CompletionStage<Optional<ValueEncoder>> schema(String topic) {
+  /** Uses the latest schema of a topic's values while it is charged; empty if there is none. */
+  <T> CompletionStage<Optional<T>> withSchema(String topic, Function<ValueEncoder, T> use) {
     return ValueEncoder.ofValues(
         topic,
         registry(),
         parts.threads().of(user.account()),
-        new PeakMemory(parts.node().memory().transients(), user.account()));
+        parts.node().memory().newPeakMemory(user.account()),
+        use);
   }
 
   RecordWriter writer() {

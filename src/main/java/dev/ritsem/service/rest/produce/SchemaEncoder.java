@@ -149,8 +149,8 @@ public final class SchemaEncoder {
     Encoding(List<TypedRecord> given, SchemaFinder finder, String account) {
       this.given = given;
       this.finder = finder;
-      this.keyMemory = new PeakMemory(budget.transients(), account);
-      this.valueMemory = new PeakMemory(budget.transients(), account);
+      this.keyMemory = budget.newPeakMemory(account);
+      this.valueMemory = budget.newPeakMemory(account);
     }
 
     CompletionStage<List<EncodedRecord>> next() {

@@ -189,7 +189,11 @@ public final class ProduceCommand extends ActionCommand {
   private ValueEncoder schema() {
     try (ClusterSession session = ClusterSession.prepare(connection)) {
       return ValueEncoder.ofValues(
-              topic, session.registry(), ForkJoinPool.commonPool(), PeakMemory.uncharged())
+              topic,
+              session.registry(),
+              ForkJoinPool.commonPool(),
+              PeakMemory.uncharged(),
+              encoder -> encoder)
           .toCompletableFuture()
           .get(connection.timeout().toMillis(), TimeUnit.MILLISECONDS)
           .orElseThrow(

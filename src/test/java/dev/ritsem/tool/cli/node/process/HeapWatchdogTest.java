@@ -21,6 +21,16 @@ class HeapWatchdogTest {
     }
 
     @Override
+    public boolean mayBeFullerThan(double share) {
+      return isFullerThan(share);
+    }
+
+    @Override
+    public long allocatedByThisThread() {
+      return -1;
+    }
+
+    @Override
     public void collect() {
       isFull = !isGarbage;
     }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.coordinator.Counters.Action;
 import dev.ritsem.broker.coordinator.Counters.Counter;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.metadata.topic.TopicEvent;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.testing.Patience;
@@ -363,6 +365,26 @@ class CoordinatorRuntimeTest {
     partition.commit();
     assertThat(replies.stream().map(AwaitedReply::await)).containsExactly("3", "1", "4", "2");
     assertThat(partition.batchCount()).as("two were there before").isEqualTo(3);
+  }
+
+  @Test
+  void writesThatTogetherExceedASegmentAreSentAsSeveralBatches() {
+    partition.configure(LogConfig.of(Map.of("internal.segment.bytes", "500"), Settings.defaults()));
+    serve(1);
+    add(1);
+    partition.hold();
+    broker.tell(ENTITY, Action.ADD, 1);
+    Patience.await("the append is there", () -> partition.unansweredAppends() == 1);
+    List<AwaitedReply<Long>> replies =
+        IntStream.range(0, 40).mapToObj(i -> broker.tell(ENTITY, Action.ADD, 1)).toList();
+    // An entity that refuses a request has passed on all earlier appends.
+    assertThat(broker.tell(ENTITY, Action.REFUSE, 0).await()).isEqualTo("INVALID_REQUEST");
+
+    partition.commit();
+
+    assertThat(replies.stream().map(AwaitedReply::await))
+        .containsExactlyElementsOf(IntStream.range(3, 43).mapToObj(Integer::toString).toList());
+    assertThat(partition.batchCount()).as("two were there before").isGreaterThan(3);
   }
 
   /** A batch has one producer, so theirs cannot go out together as others do. */

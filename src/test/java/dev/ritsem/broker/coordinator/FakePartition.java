@@ -47,6 +47,7 @@ final class FakePartition implements Partition {
 
   private final Deque<Runnable> mailbox = new ArrayDeque<>();
 
+  private LogConfig config = LogConfig.defaults();
   private boolean isBusy;
   private Role role = Role.OFFLINE;
   private int leaderEpoch = -1;
@@ -105,6 +106,10 @@ final class FakePartition implements Partition {
       RecordBatch last = RecordBatch.at(batches.remove(batches.size() - 1), 0);
       logEnd = last.baseOffset();
     }
+  }
+
+  synchronized void configure(LogConfig changed) {
+    config = changed;
   }
 
   /** From now on appends are stored and not acknowledged. */
@@ -210,13 +215,12 @@ final class FakePartition implements Partition {
   @Override
   public synchronized PartitionView view() {
     return role == Role.OFFLINE
-        ? new PartitionView(
-            role, leaderEpoch, null, LogConfig.defaults(), ErrorCode.NOT_LEADER_OR_FOLLOWER, 0)
+        ? new PartitionView(role, leaderEpoch, null, config, ErrorCode.NOT_LEADER_OR_FOLLOWER, 0)
         : new PartitionView(
             role,
             leaderEpoch,
             new View(List.copyOf(batches), highWatermark, logEnd),
-            LogConfig.defaults(),
+            config,
             ErrorCode.NONE,
             epochStart);
   }
@@ -250,6 +254,8 @@ final class FakePartition implements Partition {
       listener.accept(failed(ErrorCode.FENCED_LEADER_EPOCH));
     } else if (refuseWith != ErrorCode.NONE) {
       listener.accept(failed(refuseWith));
+    } else if (request.batches().buffer().remaining() > config.segmentBytes()) {
+      listener.accept(failed(ErrorCode.RECORD_LIST_TOO_LARGE));
     } else {
       long baseOffset = logEnd;
       add(request.batches().buffer());

@@ -336,6 +336,10 @@ public final class NodeRegistry {
         workers);
   }
 
+  MemoryBudget memory() {
+    return parts.memory();
+  }
+
   /** For the schemas that are parsed for an account. */
   PeakMemory newPeakMemory(String account) {
     return parts.memory().newPeakMemory(account);

@@ -82,7 +82,7 @@ final class PayloadReader {
   PayloadReader(NodeRegistry registry, Clock clock, long schemasBytesMax) {
     this.registry = registry;
     this.clock = clock;
-    this.schemas = new SchemaCache<>(schemasBytesMax, registry.clock());
+    this.schemas = new SchemaCache<>(schemasBytesMax, registry.memory(), registry.clock());
     this.valueBytesMax =
         (int) Math.min(Integer.MAX_VALUE, Math.max(VALUE_BYTES_MIN, schemasBytesMax / VALUE_PART));
   }
@@ -161,21 +161,23 @@ final class PayloadReader {
         .forEachRemaining(
             one -> references.add(new ReferencedSchema(one.getKey(), one.getValue().asText())));
     String text = content.path(ValidationReads.TEXT).asText();
+    Known known;
     try (PeakMemory memory = registry.newPeakMemory(owner)) {
       SchemaType type = SchemaType.valueOf(content.path(ValidationReads.TYPE).asText());
       ParsedSchema parsed = type.parse(text, references, memory, PeakMemory.Buffer.SCHEMA);
-      Known known =
+      known =
           new Known(
               content.path(ValidationReads.GUID).asText(),
               parsed,
               type.weight(parsed, text, references));
-      schemas.add(owner, schema, known, known.length());
-      return known;
     } catch (InvalidSchemaException e) {
       throw new BatchRejected(
           ErrorCode.INVALID_RECORD,
           "Schema %s, which the records use, is invalid: %.300s".formatted(schema, e.getMessage()));
     }
+    // After the release, so that the schema is not charged twice.
+    schemas.add(owner, schema, known, known.length());
+    return known;
   }
 
   /** Reads one batch, in several turns if it takes long. */

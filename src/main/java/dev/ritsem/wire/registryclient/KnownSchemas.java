@@ -3,6 +3,7 @@ package dev.ritsem.wire.registryclient;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.ParsedSchema;
@@ -116,11 +117,12 @@ final class KnownSchemas {
   KnownSchemas(
       Function<String, Source> sources,
       long bytesMax,
+      MemoryBudget budget,
       Executor reading,
       Duration wait,
       Clock clock) {
     this.sources = sources;
-    this.schemas = new SchemaCache<>(bytesMax, clock);
+    this.schemas = new SchemaCache<>(bytesMax, budget, clock);
     this.reading = FairExecutor.inOrder(reading, THREADS);
     this.wait = wait;
     this.clock = clock;
@@ -207,6 +209,11 @@ final class KnownSchemas {
    * cause.
    */
   private void finish(Backlog backlog, int id, Schema schema) {
+    if (!schema.isUnavailable()) {
+      // A schema that was read for another account meanwhile stays.
+      schemas.addUnless(
+          known -> known.parsed() != null, backlog.account, id, schema, schema.length());
+    }
     List<CompletableFuture<Void>> done = new ArrayList<>();
     synchronized (this) {
       if (schema.isUnavailable()) {
@@ -216,21 +223,12 @@ final class KnownSchemas {
         done.addAll(backlog.wanted.values());
         backlog.wanted.clear();
       } else {
-        keep(backlog.account, id, schema);
         done.add(Objects.requireNonNull(backlog.wanted.remove(id)));
       }
       backlog.isReading = false;
       readNext(backlog);
     }
     done.forEach(one -> one.complete(null));
-  }
-
-  /** A schema that was read for another account meanwhile stays. */
-  private synchronized void keep(String account, int id, Schema schema) {
-    Schema known = schemas.find(id);
-    if (known == null || known.parsed() == null) {
-      schemas.add(account, id, schema, schema.length());
-    }
   }
 
   /** The start of what a library says, which can be megabytes. */

@@ -126,6 +126,7 @@ public final class SchemaDecoder {
                   }
                 },
             cacheBytes,
+            budget,
             IdleThreads.of("ritsem-schemas", KnownSchemas.THREADS),
             wait,
             clock),

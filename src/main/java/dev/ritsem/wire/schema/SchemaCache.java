@@ -1,18 +1,22 @@
 package dev.ritsem.wire.schema;
 
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed schemas that were used last, limited by their memory. A schema holds its own copy of
  * all that it refers to, so a short one can be large. All accounts can use a schema, and it counts
  * against the one that added it. Idle schemas are evicted first, and then those of the heaviest
- * account. The newest always stays; if it outweighs every other account, it may come on top of the
- * limit. Thread-safe.
+ * account. The newest is not evicted for others; if it outweighs every other account, it may come
+ * on top of the limit. That excess is charged to its account, and the schema is evicted if the
+ * memory budget takes it back. Thread-safe.
  *
  * @param <K> names a schema
  * @param <V> has a schema
@@ -28,6 +32,7 @@ public final class SchemaCache<K, V> {
   private static final int ENTRY_CHARACTERS = 50;
 
   private final long charactersMax;
+  private final SharedBudget<String> budget;
   private final Clock clock;
 
   /** The least recently used first. Guarded by this, like all below. */
@@ -37,6 +42,9 @@ public final class SchemaCache<K, V> {
   private final Map<String, Long> weights = new HashMap<>();
 
   private long totalWeight;
+
+  /** For what the newest schema takes beyond the limit; null within the limit. */
+  private SharedBudget<String>.@Nullable Claim excess;
 
   private final class Cached {
     private final K key;
@@ -53,7 +61,8 @@ public final class SchemaCache<K, V> {
     }
   }
 
-  public SchemaCache(long bytesMax, Clock clock) {
+  public SchemaCache(long bytesMax, MemoryBudget budget, Clock clock) {
+    this.budget = budget.transients();
     this.charactersMax = bytesMax / BYTES_PER_CHARACTER;
     this.clock = clock;
   }
@@ -74,11 +83,37 @@ public final class SchemaCache<K, V> {
   }
 
   /**
-   * Keeps a schema, in place of others if necessary.
+   * Keeps a schema, in place of others if necessary. Call it without a lock, because its charge can
+   * make the budget shed other holdings.
    *
    * @param length its {@link SchemaType#weight}
    */
-  public synchronized void add(String account, K key, V value, long length) {
+  public void add(String account, K key, V value, long length) {
+    addUnless(known -> false, account, key, value, length);
+  }
+
+  /** Like {@link #add}, unless the key has a value that is to stay. */
+  public void addUnless(Predicate<V> stays, String account, K key, V value, long length) {
+    SharedBudget<String>.Claim claim;
+    long excessBytes;
+    synchronized (this) {
+      V known = find(key);
+      if (known != null && stays.test(known)) {
+        return;
+      }
+      Cached newest = insert(account, key, value, length);
+      releaseExcess();
+      excessBytes = (totalWeight - charactersMax) * BYTES_PER_CHARACTER;
+      if (excessBytes <= 0) {
+        return;
+      }
+      claim = budget.claim(account, 0, () -> evict(newest));
+      excess = claim;
+    }
+    claim.resize(excessBytes);
+  }
+
+  private Cached insert(String account, K key, V value, long length) {
     remove(key);
     Cached newest = new Cached(key, value, account, length + ENTRY_CHARACTERS);
     // Not among the entries yet, so that it is not evicted.
@@ -87,6 +122,7 @@ public final class SchemaCache<K, V> {
       remove(next.key);
     }
     entries.put(key, newest);
+    return newest;
   }
 
   private @Nullable Cached nextToEvict(Cached newest) {
@@ -116,6 +152,22 @@ public final class SchemaCache<K, V> {
     Cached removed = entries.remove(key);
     if (removed != null) {
       count(removed.account, -removed.weight);
+    }
+    if (totalWeight <= charactersMax) {
+      releaseExcess();
+    }
+  }
+
+  private synchronized void evict(Cached cached) {
+    if (cached.equals(entries.get(cached.key))) {
+      remove(cached.key);
+    }
+  }
+
+  private void releaseExcess() {
+    if (excess != null) {
+      excess.release();
+      excess = null;
     }
   }
 

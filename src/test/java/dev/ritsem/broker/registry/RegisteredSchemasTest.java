@@ -121,7 +121,9 @@ class RegisteredSchemasTest {
 
     full.resize(0);
     assertThat(read(reader, 1)).isEqualTo("[]");
-    assertThat(leader.memory.used()).isZero();
+    assertThat(leader.memory.used())
+        .as("only what exceeds the cache, not the peak of parsing")
+        .isBetween(3_000_000L, 3_100_000L);
   }
 
   @Test

@@ -85,7 +85,9 @@ class SchemaDecoderTest {
   private static SchemaDecoder decoder(
       KnownSchemas.Source source, Executor reading, Duration wait, Clock clock) {
     return new SchemaDecoder(
-        new KnownSchemas(account -> source, CACHE_BYTES, reading, wait, clock), true);
+        new KnownSchemas(
+            account -> source, CACHE_BYTES, MemoryBudget.unlimited(), reading, wait, clock),
+        true);
   }
 
   /** Decodes as readers do: once more after the schema was read. */

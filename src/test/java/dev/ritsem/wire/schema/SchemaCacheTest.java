@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.testing.ManualClock;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -10,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class SchemaCacheTest {
   private final ManualClock clock = new ManualClock(0);
-  private final SchemaCache<Integer, String> cache = new SchemaCache<>(1_000_000, clock);
+  private final MemoryBudget budget = new MemoryBudget(10_000_000);
+  private final SchemaCache<Integer, String> cache = new SchemaCache<>(1_000_000, budget, clock);
   private final long third = cache.charactersMax() / 3;
 
   @Test
@@ -86,6 +88,36 @@ class SchemaCacheTest {
     assertThat(cache.find(1)).isEqualTo("small");
     assertThat(cache.find(2)).isNull();
     assertThat(cache.find(3)).isEqualTo("larger");
+  }
+
+  @Test
+  void whatExceedsTheLimitIsChargedWhileItIsKept() {
+    cache.add("ada", 1, "small", 1);
+    assertThat(budget.used()).isZero();
+
+    cache.add("eve", 2, "large", 9 * third);
+    assertThat(budget.transients().byOwner()).containsOnlyKeys("eve");
+    assertThat(budget.used()).isBetween(2_000_000L, 2_010_000L);
+
+    cache.add("bob", 3, "larger", 12 * third);
+    assertThat(budget.transients().byOwner()).containsOnlyKeys("bob");
+
+    cache.remove(3);
+    assertThat(budget.used()).isZero();
+  }
+
+  @Test
+  void aSchemaBeyondTheLimitIsShedOnlyFromTheHeaviestUser() {
+    cache.add("ada", 1, "small", 1);
+    cache.add("eve", 2, "large", 18 * third);
+
+    assertThat(budget.transients().claim("mallory", 8_000_000, () -> {}).isLost()).isTrue();
+    assertThat(cache.find(2)).isEqualTo("large");
+
+    assertThat(budget.transients().claim("bob", 3_000_000, () -> {}).isLost()).isFalse();
+    assertThat(budget.transients().claim("cyd", 3_000_000, () -> {}).isLost()).isFalse();
+    assertThat(cache.find(2)).isNull();
+    assertThat(cache.find(1)).isEqualTo("small");
   }
 
   @Test

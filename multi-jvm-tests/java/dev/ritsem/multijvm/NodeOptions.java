@@ -1,5 +1,6 @@
 package dev.ritsem.multijvm;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -12,9 +13,10 @@ import java.util.Map;
  * @param jvmOptions further options of the JVM, separated by blanks
  * @param disk size of a disk of the node's own, as {@code mount -t tmpfs} takes it; empty for a
  *     directory on the machine's disk
+ * @param plugins the node's {@code CLASSPATH}; empty for that of the test's environment
  */
 public record NodeOptions(
-    Map<String, String> settings, String heap, String jvmOptions, String disk) {
+    Map<String, String> settings, String heap, String jvmOptions, String disk, String plugins) {
   public NodeOptions {
     settings = Map.copyOf(settings);
   }
@@ -29,21 +31,26 @@ public record NodeOptions(
         Map.of("offsets.topic.num.partitions", "6", "transaction.state.log.num.partitions", "6"),
         "256m",
         "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1",
+        "",
         "");
   }
 
   public NodeOptions with(String key, String value) {
     Map<String, String> more = new LinkedHashMap<>(settings);
     more.put(key, value);
-    return new NodeOptions(more, heap, jvmOptions, disk);
+    return new NodeOptions(more, heap, jvmOptions, disk, plugins);
   }
 
   public NodeOptions withHeap(String size) {
-    return new NodeOptions(settings, size, jvmOptions, disk);
+    return new NodeOptions(settings, size, jvmOptions, disk, plugins);
   }
 
   public NodeOptions withJvmOptions(String options) {
-    return new NodeOptions(settings, heap, options, disk);
+    return new NodeOptions(settings, heap, options, disk, plugins);
+  }
+
+  public NodeOptions withPlugins(Path classes) {
+    return new NodeOptions(settings, heap, jvmOptions, disk, classes.toString());
   }
 
   /**
@@ -52,6 +59,6 @@ public record NodeOptions(
    * (Linux), and root or the permission to create user namespaces.
    */
   public NodeOptions withDisk(String size) {
-    return new NodeOptions(settings, heap, jvmOptions, size);
+    return new NodeOptions(settings, heap, jvmOptions, size, plugins);
   }
 }

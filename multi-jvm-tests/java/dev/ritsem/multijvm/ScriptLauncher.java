@@ -72,6 +72,9 @@ final class ScriptLauncher implements NodeLauncher {
         .environment()
         .put("RITSEM_HEAP_OPTS", "-Xms" + options.heap() + " -Xmx" + options.heap());
     builder.environment().put("RITSEM_OPTS", options.jvmOptions());
+    if (!options.plugins().isEmpty()) {
+      builder.environment().put("CLASSPATH", options.plugins());
+    }
     return builder;
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
+import dev.ritsem.multijvm.NodeOptions;
 import dev.ritsem.multijvm.RealNodes;
 import dev.ritsem.multijvm.Stopwatch;
 import java.io.IOException;
@@ -52,7 +53,7 @@ class MemoryExhaustionIT {
 
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
-    victim = new Victim(nodes, directory);
+    victim = new Victim(nodes, directory, NodeOptions.defaults());
     idleBytes = victim.retainedBytes();
   }
 

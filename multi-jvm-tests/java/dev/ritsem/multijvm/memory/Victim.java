@@ -56,11 +56,11 @@ final class Victim {
 
   private record Secured(String bootstrap, Map<String, Object> login) implements Reachable {}
 
-  Victim(RealNodes nodes, Path directory) throws IOException {
+  Victim(RealNodes nodes, Path directory, NodeOptions options) throws IOException {
     this.node =
         nodes.start(
             directory,
-            NodeOptions.defaults()
+            options
                 .with("listeners", "USERS://127.0.0.1:" + users.getPort())
                 .with("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT")
                 .with("listener.name.users.sasl.enabled.mechanisms", "PLAIN")

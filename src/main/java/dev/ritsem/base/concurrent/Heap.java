@@ -1,5 +1,7 @@
 package dev.ritsem.base.concurrent;
 
+import java.lang.management.MemoryPoolMXBean;
+
 /** The heap of a JVM, as far as a node watches it. Tests replace it. */
 public interface Heap {
   /** Above this share of the heap after a collection, the budget's estimates cannot be trusted. */
@@ -10,12 +12,12 @@ public interface Heap {
       new Heap() {
         @Override
         public boolean isFullerThan(double share) {
-          return HeapExhaustion.isFullerThan(share);
+          return HeapExhaustion.isOldGenerationAbove(share, MemoryPoolMXBean::getCollectionUsage);
         }
 
         @Override
-        public boolean mayBeFullerThan(double share) {
-          return HeapExhaustion.mayBeFullerThan(share);
+        public boolean isFullerWithGarbageThan(double share) {
+          return HeapExhaustion.isOldGenerationAbove(share, MemoryPoolMXBean::getUsage);
         }
 
         @Override
@@ -32,8 +34,8 @@ public interface Heap {
   /** Whether the last full collection has left more than this share in use, from 0 to 1. */
   boolean isFullerThan(double share);
 
-  /** The same at this moment, including the garbage that only a full collection frees. */
-  boolean mayBeFullerThan(double share);
+  /** Whether more than this share is in use now, including what a full collection would free. */
+  boolean isFullerWithGarbageThan(double share);
 
   /** The bytes that the current thread has ever allocated; always -1 if the JVM does not tell. */
   long allocatedByThisThread();

@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,30 +31,23 @@ public final class HeapExhaustion {
 
   /** Whether the error is the effect of a full heap. */
   public static boolean isCauseOf(Throwable error) {
-    return error instanceof OutOfMemoryError && isOldGenerationFullerThan(FULL);
+    return error instanceof OutOfMemoryError
+        && isOldGenerationFullerThan(FULL, MemoryPoolMXBean::getCollectionUsage);
   }
 
-  /** See {@link Heap#isFullerThan}. */
-  static boolean isFullerThan(double share) {
-    return isHalfUsed() && isOldGenerationFullerThan(share);
-  }
-
-  /** See {@link Heap#mayBeFullerThan}. */
-  static boolean mayBeFullerThan(double share) {
-    return isHalfUsed()
-        && ManagementFactory.getMemoryPoolMXBeans().stream()
-            .anyMatch(pool -> isOldGeneration(pool) && isFullerThan(share, pool.getUsage()));
-  }
-
-  /** This spares a node with enough memory the start of the management beans. */
-  private static boolean isHalfUsed() {
+  /** Whether one of the old generation's figures exceeds a share: see {@link Heap}. */
+  static boolean isOldGenerationAbove(
+      double share, Function<MemoryPoolMXBean, @Nullable MemoryUsage> usage) {
+    // This spares a node with enough memory the start of the management beans.
     Runtime jvm = Runtime.getRuntime();
-    return jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 2;
+    return jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 2
+        && isOldGenerationFullerThan(share, usage);
   }
 
-  private static boolean isOldGenerationFullerThan(double share) {
+  private static boolean isOldGenerationFullerThan(
+      double share, Function<MemoryPoolMXBean, @Nullable MemoryUsage> usage) {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .anyMatch(pool -> isOldGeneration(pool) && isFullerThan(share, pool.getCollectionUsage()));
+        .anyMatch(pool -> isOldGeneration(pool) && isFullerThan(share, usage.apply(pool)));
   }
 
   private static boolean isOldGeneration(MemoryPoolMXBean pool) {

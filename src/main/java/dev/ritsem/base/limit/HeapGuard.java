@@ -106,7 +106,7 @@ public final class HeapGuard {
       return true;
     }
     operation.nextLook = allocated + STEP_BYTES;
-    if (!heap.mayBeFullerThan(Heap.NEARLY_FULL)) {
+    if (!heap.isFullerWithGarbageThan(Heap.NEARLY_FULL)) {
       return true;
     }
     if (clock.nanoTime() - nextCollectionNanos.get() < 0) {
@@ -114,7 +114,7 @@ public final class HeapGuard {
     }
     operation.hasCollected = true;
     collect();
-    return !heap.mayBeFullerThan(ROOMY);
+    return !heap.isFullerWithGarbageThan(ROOMY);
   }
 
   private void collect() {

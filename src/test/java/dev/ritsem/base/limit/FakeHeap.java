@@ -21,7 +21,7 @@ public final class FakeHeap implements Heap {
   }
 
   @Override
-  public boolean mayBeFullerThan(double share) {
+  public boolean isFullerWithGarbageThan(double share) {
     return live + garbage > share;
   }
 

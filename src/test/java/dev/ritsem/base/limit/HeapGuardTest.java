@@ -60,7 +60,7 @@ class HeapGuardTest {
     byte[] bytes = new byte[100_000];
 
     assertThat(Heap.REAL.allocatedByThisThread() - before).isGreaterThan(bytes.length);
-    assertThat(Heap.REAL.mayBeFullerThan(1)).isFalse();
+    assertThat(Heap.REAL.isFullerWithGarbageThan(1)).isFalse();
   }
 
   /** What the steps hold becomes garbage at the end. */

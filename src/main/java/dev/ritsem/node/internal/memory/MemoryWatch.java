@@ -21,6 +21,12 @@ public final class MemoryWatch {
 
   private static final Logger logger = LoggerFactory.getLogger("Memory");
 
+  /**
+   * The JVM may not collect its old generation until that is full, so a collection is requested at
+   * this share. The distance from {@link Heap#NEARLY_FULL} bounds how often that happens in vain.
+   */
+  private static final double WORTH_COLLECTING = 0.9;
+
   private static final Duration MEASUREMENT_INTERVAL = Duration.ofSeconds(5);
 
   /** How long a shortage stays in the health report, and how often it is logged. */
@@ -74,7 +80,11 @@ public final class MemoryWatch {
   }
 
   private void checkHeap(long now) {
-    if (heap.isFullerThan(Heap.NEARLY_FULL) && isDue(collectedAt, COLLECTION_INTERVAL, now)) {
+    boolean collects =
+        heap.isFullerThan(Heap.NEARLY_FULL)
+            ? isDue(collectedAt, COLLECTION_INTERVAL, now)
+            : heap.isFullerWithGarbageThan(WORTH_COLLECTING);
+    if (collects) {
       collectedAt = now;
       heap.collect();
     }

@@ -21,8 +21,8 @@ class HeapWatchdogTest {
     }
 
     @Override
-    public boolean mayBeFullerThan(double share) {
-      return isFullerThan(share);
+    public boolean isFullerWithGarbageThan(double share) {
+      return isFull;
     }
 
     @Override

@@ -3,18 +3,16 @@ package dev.ritsem.multijvm.memory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** For each HTTP endpoint that takes a body or stays open, what it can make a node hold. */
+/** What the {@linkplain KnownRoutes HTTP endpoints} can make a node hold. */
 final class HttpFloods {
   static final String JSON = "application/json";
 
   private static final String RECORDS = "application/vnd.kafka.json.v2+json";
   private static final String CONSUMER = "/kafka/consumers/{group}/instances/{instance}";
   private static final String TOPIC = "/kafka/topics/" + Attacker.TOPIC;
-  private static final String V3_TOPICS = "/kafka/v3/clusters/{cluster}/topics";
   private static final String MANY_RECORDS =
       "{'records':[" + "{'value':0},".repeat(9_999) + "{'value':0}]}";
 
@@ -47,40 +45,6 @@ final class HttpFloods {
                       "{'headers':[" + "0,".repeat(1_000_000) + "0]}")),
           "POST /login",
           Flood.of("HTTP sessions", attacker -> attacker.http("POST /login", JSON, "")));
-
-  /**
-   * Endpoints with a body that an ordinary user may call, and that add nothing, or only what one of
-   * the above or a Kafka API does.
-   */
-  static final Set<String> OTHERS =
-      Set.of(
-          "POST " + CONSUMER + "/assignments",
-          "POST " + CONSUMER + "/offsets",
-          "POST " + CONSUMER + "/positions",
-          "POST " + CONSUMER + "/positions/beginning",
-          "POST " + CONSUMER + "/positions/end",
-          "POST /kafka/topics/{topic}/keys/{key}",
-          "POST /kafka/topics/{topic}/partitions/{partition}",
-          "POST /kafka/topics/{topic}/records",
-          "POST " + V3_TOPICS,
-          "PUT " + V3_TOPICS + "/{topic}/configs/{name}",
-          "POST " + V3_TOPICS + "/{topic}/configs:alter",
-          "POST " + V3_TOPICS + "/{topic}/records",
-          "POST /registry/compatibility/subjects/{subject}/versions",
-          "POST /registry/compatibility/subjects/{subject}/versions/{version}",
-          "PUT /registry/config/{subject}",
-          "PUT /registry/mode/{subject}",
-          "POST /registry/subjects/{subject}",
-          "POST /api/topics",
-          "PATCH /api/topics/{topic}/settings",
-          "POST /api/topics/{topic}/partitions",
-          "POST /api/topics/{topic}/resend",
-          "POST /api/groups/{group}/offsets",
-          "POST /api/users",
-          "POST /api/users/{user}/acls",
-          "POST /api/schemas/{subject}",
-          "PUT /api/schemas/{subject}/compatibility",
-          "POST /logout");
 
   /** Bodies whose parsed form is many times their size. */
   static final List<String> LARGE_BODIES =

@@ -12,8 +12,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,7 +47,6 @@ class MemoryExhaustionIT {
   private static final Duration UNTIL_FULL = Duration.ofSeconds(45);
   private static final Duration AT_THE_LIMIT = Duration.ofSeconds(2);
   private static final Duration WITHOUT_A_LIMIT = Duration.ofSeconds(8);
-  private static final int FORBIDDEN = 403;
 
   @RegisterExtension final RealNodes nodes = new RealNodes();
 
@@ -111,18 +113,9 @@ class MemoryExhaustionIT {
     assertThat(kafkaApis().stream().map(api -> ApiKeys.forId(api.apiKey())))
         .filteredOn(api -> !KafkaFloods.ADDING.containsKey(api))
         .isSubsetOf(KafkaFloods.OTHERS);
-    Attacker attacker = new Attacker(victim);
-    List<String> open = new ArrayList<>();
-    for (String route : httpRoutes()) {
-      if (route.startsWith("P")
-          && attacker.http(filledIn(route), HttpFloods.JSON, "{}") != FORBIDDEN) {
-        open.add(route);
-      }
-      attacker.disconnect();
-    }
-    assertThat(open)
-        .filteredOn(route -> !HttpFloods.ADDING.containsKey(route))
-        .isSubsetOf(HttpFloods.OTHERS);
+    assertThat(httpRoutes())
+        .containsExactlyInAnyOrderElementsOf(KnownRoutes.all())
+        .containsAll(HttpFloods.ADDING.keySet());
   }
 
   @Tag("pre-merge")
@@ -148,13 +141,16 @@ class MemoryExhaustionIT {
         kafkaApis().stream().filter(api -> api.apiKey() != ApiKeys.DELETE_TOPICS.id).toList()) {
       steps.addAll(largeRequests(served));
     }
-    for (String route :
-        httpRoutes().stream().filter(route -> !route.startsWith("DELETE")).toList()) {
-      steps.addAll(largeBodies(route));
-    }
-    httpRoutes().stream()
-        .filter(route -> route.startsWith("DELETE"))
-        .forEach(route -> steps.addAll(largeBodies(route)));
+    String cluster =
+        new ObjectMapper()
+            .readTree(victim.get("/kafka/v3/clusters"))
+            .at("/data/0/cluster_id")
+            .asText();
+    Set<String> answered = ConcurrentHashMap.newKeySet();
+    List<String> routes = httpRoutes();
+    routes.stream()
+        .sorted(Comparator.comparing(route -> route.startsWith("DELETE")))
+        .forEach(route -> steps.addAll(largeBodies(route, cluster, answered)));
     kafkaApis().stream()
         .filter(api -> api.apiKey() == ApiKeys.DELETE_TOPICS.id)
         .forEach(api -> steps.addAll(largeRequests(api)));
@@ -166,7 +162,12 @@ class MemoryExhaustionIT {
 
     try (Siege siege = new Siege(victim, all)) {
       Deadline.in(Duration.ofMinutes(8))
-          .await("each was sent", () -> next.get() >= steps.size() || !victim.node().isRunning());
+          .await(
+              "each was sent, and each route has responded",
+              () ->
+                  (next.get() >= steps.size() && answered.containsAll(routes))
+                      || !victim.node().isRunning(),
+              () -> routes.stream().filter(route -> !answered.contains(route)).toList().toString());
       check(siege, all);
     }
   }
@@ -183,10 +184,23 @@ class MemoryExhaustionIT {
         .toList();
   }
 
-  private static List<Flood.Step> largeBodies(String route) {
-    return HttpFloods.LARGE_BODIES.stream()
-        .limit(route.startsWith("P") ? Long.MAX_VALUE : 1)
-        .<Flood.Step>map(body -> attacker -> attacker.http(filledIn(route), HttpFloods.JSON, body))
+  /** The first step has no body, for which a route that takes none could be refused. */
+  private static List<Flood.Step> largeBodies(String route, String cluster, Set<String> answered) {
+    String request = filledIn(route.replace("{cluster}", cluster));
+    return Stream.concat(Stream.of(""), HttpFloods.LARGE_BODIES.stream())
+        .limit(route.startsWith("P") ? Long.MAX_VALUE : 2)
+        .<Flood.Step>map(
+            body ->
+                attacker -> {
+                  if (route.contains("{instance}")) {
+                    attacker.http(
+                        "POST /kafka/consumers/" + Attacker.TOPIC,
+                        HttpFloods.JSON,
+                        "{'name':'" + Attacker.TOPIC + "'}");
+                  }
+                  attacker.http(request, HttpFloods.JSON, body);
+                  answered.add(route);
+                })
         .toList();
   }
 
@@ -217,7 +231,7 @@ class MemoryExhaustionIT {
 
   /** Like {@code GET /api/topics/{topic}}. */
   private List<String> httpRoutes() throws IOException {
-    List<String> routes = new ArrayList<>();
+    List<String> routes = new ArrayList<>(KnownRoutes.UNDESCRIBED);
     new ObjectMapper()
         .readTree(victim.get("/openapi"))
         .get("paths")

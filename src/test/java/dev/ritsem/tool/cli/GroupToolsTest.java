@@ -344,6 +344,44 @@ class GroupToolsTest {
     assertThat(reset("--to-datetime", "yesterday").exitCode()).isEqualTo(ExitCode.USAGE);
   }
 
+  /** The steps of the guide, for a group with an offset in one of two partitions. */
+  @Test
+  void undoingAResetSkipsNoRecords(@TempDir Path files) throws Exception {
+    fill("undone", 20);
+    resetOf("undoes", "--topic", "undone:0", "--to-offset", "1", "--execute");
+    ToolRun saved = resetOf("undoes", "--all-topics", "--to-current", "--dry-run", "--export");
+    assertThat(saved.err()).doesNotContain("Warning");
+    Path file = Files.writeString(files.resolve("offsets.csv"), saved.out());
+    resetOf("undoes", "--topic", "undone", "--to-latest", "--execute");
+
+    client("groups", "--delete-offsets", "--group", "undoes", "--topic", "undone");
+    resetOf("undoes", "--from-file", file.toString(), "--execute");
+
+    assertThat(resetOf("undoes", "--all-topics", "--to-current", "--export").out().lines())
+        .containsExactly("undone,0,1");
+    assertThat(resetOf("undoes", "--topic", "undone", "--to-current", "--export").err())
+        .contains(
+            "Warning: undoes has no committed offset in 1 partition.",
+            "skips all of their records");
+  }
+
+  @Test
+  void aResetSaysThatItCreatesAGroup() {
+    client("topics", "--create", "--topic", "mistyped");
+    String[] options = {"--topic", "mistyped", "--to-earliest", "--execute"};
+
+    assertThat(resetOf("fraud-chek", options).err())
+        .contains("group 'fraud-chek' does not exist. Setting its offsets creates it.");
+    assertThat(resetOf("fraud-chek", options).err()).doesNotContain("does not exist");
+  }
+
+  private static ToolRun resetOf(String group, String... options) {
+    ToolRun run =
+        client("groups", ToolRun.with(new String[] {"--reset-offsets", "--group", group}, options));
+    assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
+    return run;
+  }
+
   private void sumIs20(List<? extends Long> offsets) {
     assertThat(offsets.stream().mapToLong(Long::longValue).sum()).isEqualTo(20);
   }

@@ -98,10 +98,14 @@ final class OffsetResetting {
         session.request(admin -> admin.listConsumerGroupOffsets(group));
     Collection<TopicPartition> partitions = scope.partitions(session, committed.keySet());
     OffsetTarget target = to.target(partitions);
+    if (target instanceof OffsetTarget.Current && !scope.namesTopics()) {
+      // As in Kafka: a partition without a committed offset has no current offset to save.
+      partitions = partitions.stream().filter(committed::containsKey).toList();
+    }
     long uncommitted = partitions.stream().filter(one -> !committed.containsKey(one)).count();
     if (target instanceof OffsetTarget.Current && uncommitted > 0) {
       err.printf(
-          "Warning: %s has no committed offset in %s. --to-current uses their log end, so applying these offsets skips all of their records. --all-topics covers only committed offsets.%n",
+          "Warning: %s has no committed offset in %s. --to-current uses their log end, so applying these offsets skips all of their records. With --all-topics, it covers only committed offsets.%n",
           group, Plural.of(uncommitted, "partition"));
     }
     for (TopicPartition partition : partitions) {

@@ -26,6 +26,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -294,6 +296,26 @@ class SecureToolsTest {
         .contains("Removed: deny User:shop to read topic orders-eu");
     assertThat(client("", "acls", "remove", "--user", "shop").out().lines()).hasSize(2);
     assertThat(client("", "acls", "list", "--user", "shop").out()).contains("no ACLs");
+  }
+
+  @Test
+  void theMonitoringGuideGrantsReadOnlyAccess() throws IOException {
+    Path guide = Path.of(System.getProperty("ritsem.home", "."), "docs/guides/operate/monitor.md");
+    Matcher command =
+        Pattern.compile("ritsem acls allow --command-config \\S+ ([^`]+)")
+            .matcher(Files.readString(guide));
+    assertThat(command.find()).isTrue();
+    String[] options = command.group(1).replaceAll("['\\\\]", "").strip().split("\\s+", -1);
+
+    ToolRun run = client("", ToolRun.with(new String[] {"acls", "allow"}, options));
+
+    assertThat(run.out().lines())
+        .as(run.err())
+        .containsExactlyInAnyOrder(
+            "allow User:prometheus to describe the cluster",
+            "allow User:prometheus to describe-configs the cluster",
+            "allow User:prometheus to describe topic *",
+            "allow User:prometheus to describe group *");
   }
 
   private ToolRun why(String user, String operation, String topic) {

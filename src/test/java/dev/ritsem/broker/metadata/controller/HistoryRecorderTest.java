@@ -24,6 +24,7 @@ import dev.ritsem.broker.metadata.topic.ReportedLog;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.broker.metadata.topic.TopicRequest.ReportLogs;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.calls.RecordedChange;
 import java.io.IOException;
@@ -66,6 +67,36 @@ class HistoryRecorderTest {
 
     assertThat(recorded()).containsExactly("orders created with 1 partition");
     assertThat(first.update(cluster.image)).isEmpty();
+  }
+
+  @Test
+  void everyNodeLogsAChangeOfLeaderOnce() {
+    cluster.assigned("orders", 1, 0);
+    cluster.assigned("solo", 1);
+
+    assertThat(loggedWhenNode1IsFenced(second))
+        .containsExactly(
+            "solo-0: lost the leader, node 1", "orders-0: moved from node 1 to node 0");
+  }
+
+  @Test
+  void manyChangesOfLeadersAreLoggedAsACount() {
+    for (int i = 0; i < 4; i++) {
+      cluster.assigned("t" + i, 1, 0);
+    }
+
+    assertThat(loggedWhenNode1IsFenced(first))
+        .containsExactly("4 partitions: moved from node 1 to node 0");
+  }
+
+  private List<String> loggedWhenNode1IsFenced(HistoryRecorder recorder) {
+    try (CapturedLog log = new CapturedLog("Leaders")) {
+      recorder.update(cluster.image);
+      cluster.fence(1);
+      recorder.update(cluster.image);
+      recorder.update(cluster.image);
+      return log.lines();
+    }
   }
 
   @Test

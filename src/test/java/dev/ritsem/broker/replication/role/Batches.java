@@ -67,6 +67,16 @@ public final class Batches {
     return new AppendRequest(of(values), (short) 1, 30_000);
   }
 
+  /** One empty record with this timestamp. */
+  public static AppendRequest leaderOnlyAt(long timestampMs) {
+    BatchBuilder builder = new BatchBuilder(Compression.NONE);
+    builder.append(timestampMs, null, ByteBuffer.allocate(0), List.of());
+    return new AppendRequest(
+        BatchValidator.validate(builder.build(), BatchRules.DEFAULTS, timestampMs, Origin.CLIENT),
+        (short) 1,
+        30_000);
+  }
+
   public static AppendRequest allReplicas(String... values) {
     return new AppendRequest(of(values), AppendRequest.ACKS_ALL, 30_000);
   }

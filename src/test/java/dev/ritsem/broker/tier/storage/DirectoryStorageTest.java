@@ -44,6 +44,11 @@ class DirectoryStorageTest extends StorageContract {
   }
 
   @Test
+  void aSegmentCopiedUnderAnArabicLocaleIsReadUnderEveryLocale() throws Exception {
+    checkArabicLocale();
+  }
+
+  @Test
   void aLostTransactionIndexDoesNotPassForAnEmptyOne() throws Exception {
     RemoteStorageManager storage = open();
     CopiedSegment segment = CopiedSegment.write(directory, "orders", 0, 100, true);

@@ -95,6 +95,11 @@ class S3StorageTest extends StorageContract {
   }
 
   @Test
+  void aSegmentCopiedUnderAnArabicLocaleIsReadUnderEveryLocale() throws Exception {
+    checkArabicLocale();
+  }
+
+  @Test
   void aSmallSegmentIsOneRequest() throws Exception {
     segment(10_000).copyTo(open());
 

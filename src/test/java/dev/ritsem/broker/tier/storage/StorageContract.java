@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
@@ -79,6 +80,23 @@ public abstract class StorageContract {
       assertThat(in.readAllBytes())
           .isEqualTo(Arrays.copyOfRange(segment.log(), LOG_BYTES - 7, LOG_BYTES));
     }
+  }
+
+  /**
+   * Checks that Arabic digits reach neither names nor requests. Third-party plugins need not pass.
+   */
+  final void checkArabicLocale() throws Exception {
+    Locale usual = Locale.getDefault(Locale.Category.FORMAT);
+    CopiedSegment segment;
+    Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG-u-nu-arab"));
+    try {
+      segment = copied(42, true);
+      assertThat(read(segment, 10, 19)).isEqualTo(Arrays.copyOfRange(segment.log(), 10, 20));
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, usual);
+    }
+
+    assertThat(read(segment, 0, LOG_BYTES - 1)).isEqualTo(segment.log());
   }
 
   @Test

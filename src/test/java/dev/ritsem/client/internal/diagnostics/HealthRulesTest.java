@@ -180,6 +180,25 @@ class HealthRulesTest {
   }
 
   @Test
+  void examplesBeginWithTheTopicsOfUsers() {
+    ClusterState state = cluster(List.of(1, 2), partition(1, 1, 2));
+    SortedMap<String, Topic> topics = new TreeMap<>(state.topics());
+    String internal = "__consumer_offsets";
+    topics.put(internal, new Topic(internal, new Uuid(2, 2), true, 2, List.of(partition(1, 1, 2))));
+
+    Health health =
+        HealthRules.of(
+            new ClusterState("cluster", 1, state.brokers(), topics, state.voters(), List.of()),
+            EMPTY_DISKS,
+            GroupLags.NONE);
+
+    assertThat(health.problems())
+        .filteredOn(problem -> problem.kind().equals("under-replicated"))
+        .flatExtracting(Problem::examples)
+        .containsExactly("orders-0", "__consumer_offsets-0");
+  }
+
+  @Test
   void aDiskIsAProblemBeforeItIsFull() {
     Map<TopicPartition, Long> used = Map.of(new TopicPartition("orders", 0), 900_000_000_000L);
     Health health =

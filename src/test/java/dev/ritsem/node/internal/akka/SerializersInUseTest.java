@@ -13,10 +13,18 @@ import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.liveness.membership.MembershipTimings;
+import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.node.internal.cluster.ClusterAkkaConfig;
+import dev.ritsem.node.internal.cluster.ClusterSettings;
+import dev.ritsem.node.internal.cluster.NodeAddress;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -25,6 +33,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** What a peer can make the serializers of a node do. */
 class SerializersInUseTest {
+  private static final int REMOTE_DEPLOYMENT = 3;
   private static final int CLUSTER = 5;
   private static final int MISCELLANEOUS = 16;
   private static final int ARTERY = 17;
@@ -59,6 +68,29 @@ class SerializersInUseTest {
             name ->
                 name.matches(
                     "akka.serialization.\\w+\\$?|akka.actor.typed.internal.MiscMessageSerializer"));
+  }
+
+  @Test
+  void peersDeployNoActors() {
+    BrokerId self = new BrokerId(1);
+    NodeAddress address = new NodeAddress("localhost", 25_521);
+    Config deployment =
+        ClusterAkkaConfig.of(
+                new ClusterSettings(
+                    self,
+                    address,
+                    address,
+                    List.of(new ClusterSettings.VoterAddress(self, address)),
+                    true,
+                    null),
+                MembershipTimings.of(NodeSettings.of(Map.of())))
+            .withFallback(REFERENCE)
+            .getConfig("akka.remote.deployment");
+
+    assertThat(deployment.getBoolean("enable-allow-list")).isTrue();
+    assertThat(deployment.getStringList("allowed-actor-classes")).isEmpty();
+    assertThat(refusal(REMOTE_DEPLOYMENT, "", new byte[0]))
+        .hasMessageContaining("Cannot find serializer with id [3]");
   }
 
   @Test

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.testkit.FreePorts;
+import dev.ritsem.testkit.internal.ProxyDirection;
+import dev.ritsem.testkit.internal.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,8 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three nodes form a cluster, replicate, and survive the restart of their leader, wherever they
- * run. Address translation is what every test {@linkplain RealCluster#behindProxies behind proxies}
- * has.
+ * run.
  */
 @Tag("nightly")
 @Timeout(300)
@@ -54,10 +57,13 @@ class EnvironmentsIT {
   private final List<Integer> ports = Stream.generate(FreePorts::next).limit(9).toList();
   private final Map<Integer, RunningProgram> running = new HashMap<>();
   private final List<String> settings = new ArrayList<>();
+  private final List<TcpProxy> proxies = new ArrayList<>();
+  private final List<Path> cgroups = new ArrayList<>();
 
   @TempDir Path directory;
 
-  private List<String> prefix = List.of();
+  private IntFunction<List<String>> prefix = id -> List.of();
+  private IntFunction<List<String>> ownSettings = id -> List.of();
   private String jvmOptions = "";
   private String clientHost = "127.0.0.1";
   private IntFunction<String> host = id -> "127.0.0.1";
@@ -66,6 +72,10 @@ class EnvironmentsIT {
   @AfterEach
   void stop() {
     running.values().forEach(RunningProgram::kill);
+    proxies.forEach(TcpProxy::close);
+    for (Path cgroup : cgroups) {
+      Deadline.in(LIMIT).await(cgroup + " is removed", () -> cgroup.toFile().delete());
+    }
   }
 
   @ParameterizedTest
@@ -103,6 +113,73 @@ class EnvironmentsIT {
     restartLeader();
   }
 
+  /** Each node binds a private host and private ports. Only the advertised ones are forwarded. */
+  @Test
+  void addressTranslation() {
+    Map<Integer, List<String>> translated = new HashMap<>();
+    for (int id : IDS) {
+      translated.put(
+          id,
+          List.of(
+              "listeners=CLIENTS://%s,BROKERS://%s"
+                  .formatted(forward(id, Use.CLIENTS), forward(id, Use.BROKERS)),
+              "advertised.listeners=CLIENTS://127.0.0.1:%s,BROKERS://127.0.0.1:%s"
+                  .formatted(port(id, Use.CLIENTS), port(id, Use.BROKERS)),
+              "ritsem.cluster.bind.address=" + forward(id, Use.NODES)));
+    }
+    ownSettings = id -> Clients.at(id, translated);
+    form();
+    restartLeader();
+  }
+
+  /** Forwards an advertised port to a private address, and returns that address. */
+  private String forward(int id, Use use) {
+    InetSocketAddress behind = new InetSocketAddress("127.0.1." + id, FreePorts.next());
+    TcpProxy.Directions open = new TcpProxy.Directions(new ProxyDirection(), new ProxyDirection());
+    proxies.add(new TcpProxy(port(id, use), behind, accepted -> Optional.of(open)));
+    return behind.getHostString() + ":" + behind.getPort();
+  }
+
+  /** The kernel suspends a node for the rest of each 100 ms in which it has used 50 ms. */
+  @Test
+  void aQuotaOfHalfACpu() throws IOException {
+    Path parent = ownCpuCgroup();
+    assumeTrue(
+        Files.isWritable(parent.resolve("cpu.cfs_quota_us")), "needs a writable cgroup v1 for CPU");
+    for (int id : IDS) {
+      Path cgroup = Files.createTempDirectory(parent, "ritsem-node" + id + "-");
+      cgroups.add(cgroup);
+      Files.writeString(cgroup.resolve("cpu.cfs_quota_us"), "50000");
+    }
+    prefix =
+        id ->
+            List.of(
+                "sh",
+                "-c",
+                "echo $$ > \"$0\" && exec \"$@\"",
+                cgroups.get(id - 1).resolve("cgroup.procs").toString());
+    form();
+    restartLeader();
+
+    for (Path cgroup : cgroups) {
+      assertThat(Files.readString(cgroup.resolve("cpu.stat")))
+          .containsPattern("nr_throttled [1-9]");
+    }
+  }
+
+  private static Path ownCpuCgroup() throws IOException {
+    Path own = Path.of("/proc/self/cgroup");
+    assumeTrue(Files.exists(own), "needs Linux");
+    return Path.of(
+        "/sys/fs/cgroup/cpu",
+        Files.readAllLines(own).stream()
+            .map(line -> line.split(":", 3))
+            .filter(fields -> List.of(fields[1].split(",", -1)).contains("cpu"))
+            .map(fields -> fields[2])
+            .findFirst()
+            .orElse(""));
+  }
+
   @Test
   void anUnprivilegedUserInASmallContainer() throws IOException {
     assumeTrue(System.getProperty("user.name").equals("root"), "needs root to change the user");
@@ -114,13 +191,14 @@ class EnvironmentsIT {
           PosixFilePermissions.fromString("rwx------"));
     }
     prefix =
-        List.of(
-            "prlimit",
-            "--nofile=1024",
-            "setpriv",
-            "--reuid=" + UNPRIVILEGED,
-            "--regid=" + UNPRIVILEGED,
-            "--clear-groups");
+        id ->
+            List.of(
+                "prlimit",
+                "--nofile=1024",
+                "setpriv",
+                "--reuid=" + UNPRIVILEGED,
+                "--regid=" + UNPRIVILEGED,
+                "--clear-groups");
     jvmOptions = "-XX:ActiveProcessorCount=1 -XX:MaxRAM=400m";
     form();
     restartLeader();
@@ -198,7 +276,7 @@ class EnvironmentsIT {
   }
 
   private void start(int id) {
-    List<String> command = new ArrayList<>(prefix);
+    List<String> command = new ArrayList<>(prefix.apply(id));
     command.addAll(
         List.of(
             "env",
@@ -206,9 +284,9 @@ class EnvironmentsIT {
             "RITSEM_OPTS=-XX:TieredStopAtLevel=1 " + jvmOptions,
             Checkout.root().resolve("scripts/ritsem").toString(),
             "start"));
-    Stream.concat(
-            settings.stream(),
-            Stream.of(
+    Stream.of(
+            settings,
+            List.of(
                 "node.id=" + id,
                 "log.dirs=" + data(id),
                 "listeners=CLIENTS://%s:%s,BROKERS://%s:%s"
@@ -219,7 +297,9 @@ class EnvironmentsIT {
                 "ritsem.http.address=",
                 "controller.quorum.voters="
                     + each(
-                        voter -> voter + "@" + host.apply(voter) + ":" + port(voter, Use.NODES))))
+                        voter -> voter + "@" + host.apply(voter) + ":" + port(voter, Use.NODES))),
+            ownSettings.apply(id))
+        .flatMap(List::stream)
         .forEach(setting -> command.addAll(List.of("--set", setting)));
     running.put(id, ExternalProgram.start(command.toArray(String[]::new)));
   }

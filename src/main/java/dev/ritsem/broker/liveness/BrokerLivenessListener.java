@@ -19,8 +19,13 @@ public interface BrokerLivenessListener {
    */
   boolean isMember(BrokerId broker, long memberUid);
 
-  /** A member sent a heartbeat or a response. */
+  /** A member sent a heartbeat. */
   void received(BrokerId broker);
+
+  /** A voter has responded on this node's connection. It may be unable to open one itself. */
+  default void responded(BrokerId voter) {
+    received(voter);
+  }
 
   /** The last heartbeat connection of a broker was closed, and not by this node. */
   void disconnected(BrokerId broker);

@@ -145,7 +145,7 @@ final class HeartbeatClient {
         HeartbeatFrame.readWelcome(frame);
         onWelcome();
       } else if (receiver != null && parts.liveness().isMember(voter)) {
-        parts.liveness().received(voter);
+        parts.liveness().responded(voter);
         receiver.accept(HeartbeatFrame.readResponse(frame));
       }
     }

@@ -50,6 +50,14 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
   private final ImagePublisher.Subscription subscription;
   private volatile @Nullable BrokerSession session;
 
+  /**
+   * Whether this node is a voter that does not run the controller. Such a node takes no response as
+   * a sign of life for Akka Cluster: a controller that cannot connect to the voters still responds,
+   * but commits nothing, and is replaced only if they find it unreachable. The controller's node
+   * counts responses, so that it can tell when its own port is cut off.
+   */
+  private volatile boolean isStandby;
+
   HeartbeatConnections(
       ActorSystem<?> system,
       BrokerId self,
@@ -111,6 +119,7 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
    */
   private void follow(ClusterImage image) {
     Set<BrokerId> receivers = new TreeSet<>(VotersImage.idsIn(image, configured));
+    isStandby = receivers.contains(self) && !self.equals(image.controllerId());
     if (image.controllerId() != null) {
       receivers.add(image.controllerId());
     }
@@ -150,6 +159,14 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
   public void received(BrokerId broker) {
     suspectedBrokers.received(broker);
     members.received(broker);
+  }
+
+  @Override
+  public void responded(BrokerId voter) {
+    suspectedBrokers.received(voter);
+    if (!isStandby) {
+      members.received(voter);
+    }
   }
 
   @Override

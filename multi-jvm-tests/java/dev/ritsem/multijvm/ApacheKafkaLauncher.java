@@ -115,7 +115,7 @@ final class ApacheKafkaLauncher implements NodeLauncher {
           "advertised.listeners",
           clients,
           "controller.quorum.voters",
-          address(new NodePlan.Voter(plan.nodeId(), controller.advertised())));
+          address(new NodePlan.Voter(plan.nodeId(), controller.host(), controller.advertised())));
     }
     return Map.of(
         "advertised.listeners",

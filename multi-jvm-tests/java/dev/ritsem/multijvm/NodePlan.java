@@ -3,11 +3,12 @@ package dev.ritsem.multijvm;
 import dev.ritsem.testkit.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything about a node that stays the same from one start to the next. All ports are on the
- * loopback interface.
+ * Everything about a node that stays the same from one start to the next.
  *
  * @param nodeId id of the node, from 1
  * @param clients where clients reach it
@@ -25,6 +26,7 @@ record NodePlan(
     List<Voter> voters,
     Path dataDirectory,
     NodeOptions options) {
+  private static final String LOOPBACK = "127.0.0.1";
 
   /**
    * A port, possibly with a proxy.
@@ -32,10 +34,18 @@ record NodePlan(
    * @param bound the port of the node
    * @param advertised the port that others use: the same, or the proxy's
    */
-  record Port(int bound, int advertised) {
+  record Port(String host, int bound, int advertised) {
+    Port(int bound, int advertised) {
+      this(LOOPBACK, bound, advertised);
+    }
+
     static Port direct() {
+      return at(LOOPBACK);
+    }
+
+    static Port at(String host) {
       int port = FreePorts.next();
-      return new Port(port, port);
+      return new Port(host, port, port);
     }
 
     static Port behindProxy() {
@@ -48,7 +58,7 @@ record NodePlan(
    *
    * @param port where its peers reach it
    */
-  record Voter(int nodeId, int port) {}
+  record Voter(int nodeId, String host, int port) {}
 
   NodePlan {
     voters = List.copyOf(voters);
@@ -60,6 +70,10 @@ record NodePlan(
 
   static NodePlan alone(int nodeId, Path dataDirectory, NodeOptions options) {
     return new NodePlan(nodeId, Port.direct(), null, null, List.of(), dataDirectory, options);
+  }
+
+  List<Port> ports() {
+    return Stream.of(clients, brokers, peers).filter(Objects::nonNull).toList();
   }
 
   boolean isClustered() {

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +61,7 @@ public final class RealCluster
   private final List<RealNode> nodes = new CopyOnWriteArrayList<>();
   private final List<RealNode> imposters = new ArrayList<>();
   private @Nullable Network network;
+  private @Nullable NetworkNamespaces namespaces;
   private boolean isPerClass;
 
   private RealCluster(int size) {
@@ -76,6 +76,14 @@ public final class RealCluster
   /** Every connection to a node goes through a proxy, so that {@link #network} can spoil it. */
   public RealCluster behindProxies() {
     isBehindProxies = true;
+    return this;
+  }
+
+  /** Each node runs in its own network namespace, without TLS: see {@link #namespaces}. */
+  public RealCluster inNamespaces() {
+    namespaces = new NetworkNamespaces();
+    namespaces.create(size);
+    hasTls = false;
     return this;
   }
 
@@ -116,10 +124,12 @@ public final class RealCluster
     List<NodePlan.Port> peers = new ArrayList<>();
     List<NodePlan.Voter> voters = new ArrayList<>();
     for (int id = 1; id <= size; id++) {
-      peers.add(port());
-      voters.add(new NodePlan.Voter(id, peers.get(id - 1).advertised()));
+      NodePlan.Port port = port(id);
+      peers.add(port);
+      voters.add(new NodePlan.Voter(id, port.host(), port.advertised()));
     }
-    NodeLauncher launcher = NodeLauncher.chosen();
+    NodeLauncher launcher =
+        namespaces == null ? NodeLauncher.chosen() : namespaces.around(NodeLauncher.chosen());
     Map<String, String> tls = hasTls ? tlsBetweenNodes(directory) : Map.of();
     for (int id = 1; id <= size; id++) {
       NodeOptions chosen = exceptions.getOrDefault(id, options);
@@ -129,8 +139,8 @@ public final class RealCluster
       NodePlan plan =
           new NodePlan(
               id,
-              port(),
-              tls.isEmpty() ? null : port(),
+              port(id),
+              tls.isEmpty() ? null : port(id),
               peers.get(id - 1),
               voters,
               directory.resolve("node-" + id),
@@ -143,7 +153,10 @@ public final class RealCluster
     return this;
   }
 
-  private NodePlan.Port port() {
+  private NodePlan.Port port(int id) {
+    if (namespaces != null) {
+      return NodePlan.Port.at(namespaces.addressOf(id));
+    }
     return isBehindProxies ? NodePlan.Port.behindProxy() : NodePlan.Port.direct();
   }
 
@@ -188,6 +201,9 @@ public final class RealCluster
   public void restore() {
     if (network != null) {
       network.heal();
+    }
+    if (namespaces != null) {
+      namespaces.heal();
     }
     nodes.stream().filter(RealNode::isRunning).filter(RealNode::isPaused).forEach(RealNode::resume);
     launchAll();
@@ -252,6 +268,11 @@ public final class RealCluster
         .orElseThrow(() -> new IllegalStateException("start it behindProxies()"));
   }
 
+  /** The links, if the cluster is {@link #inNamespaces}. */
+  public NetworkNamespaces namespaces() {
+    return Objects.requireNonNull(namespaces, "start it inNamespaces()");
+  }
+
   @Override
   public String bootstrap() {
     return nodes.stream().map(RealNode::bootstrap).collect(Collectors.joining(","));
@@ -295,12 +316,8 @@ public final class RealCluster
     Network opened = new Network(this::partiesByPid);
     for (RealNode node : nodes) {
       Party party = Party.node(node.nodeId());
-      NodePlan.Port clients = node.plan().clients();
-      opened.open(clients.advertised(), party, loopback(clients.bound()));
-      for (NodePlan.Port port : Arrays.asList(node.plan().brokers(), node.plan().peers())) {
-        if (port != null) {
-          opened.open(port.advertised(), party, loopback(port.bound()));
-        }
+      for (NodePlan.Port port : node.plan().ports()) {
+        opened.open(port.advertised(), party, loopback(port.bound()));
       }
     }
     return opened;
@@ -326,6 +343,10 @@ public final class RealCluster
     if (network != null) {
       network.close();
       network = null;
+    }
+    if (namespaces != null) {
+      namespaces.close();
+      namespaces = null;
     }
     nodes.clear();
     imposters.clear();

@@ -5,7 +5,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,9 +59,10 @@ public final class RealNode implements Reachable {
   }
 
   /**
-   * From its next start on, the node's disk hangs on demand.
+   * From its next start on, the node's disk hangs or is slow on demand.
    *
-   * @return a file that does not exist; writes block while it does
+   * @return a file that does not exist. While it does, each write blocks: for the milliseconds that
+   *     the file contains, or without limit if it is empty
    */
   public Path installStallingDisk() {
     launcher = new StallingDiskLauncher();
@@ -200,12 +201,17 @@ public final class RealNode implements Reachable {
 
   @Override
   public String bootstrap() {
-    return "127.0.0.1:" + plan.clients().advertised();
+    return plan.clients().host() + ":" + plan.clients().advertised();
   }
 
   /** Where the node itself listens for clients, past any proxy. */
   public InetSocketAddress address() {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), plan.clients().bound());
+    return new InetSocketAddress(plan.clients().host(), plan.clients().bound());
+  }
+
+  /** The port that other brokers connect to. */
+  public int brokerPort() {
+    return Objects.requireNonNullElse(plan.brokers(), plan.clients()).advertised();
   }
 
   public Path dataDirectory() {

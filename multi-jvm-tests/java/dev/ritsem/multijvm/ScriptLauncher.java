@@ -29,25 +29,29 @@ final class ScriptLauncher implements NodeLauncher {
     set(command, "node.id", Integer.toString(plan.nodeId()));
     NodePlan.Port clients = plan.clients();
     NodePlan.Port brokers = plan.brokers();
-    set(command, "listeners", listeners(clients.bound(), brokers == null ? 0 : brokers.bound()));
+    set(
+        command,
+        "listeners",
+        listeners(clients.host(), clients.bound(), brokers == null ? 0 : brokers.bound()));
     if (clients.advertised() != clients.bound()) {
       set(
           command,
           "advertised.listeners",
-          listeners(clients.advertised(), brokers == null ? 0 : brokers.advertised()));
+          listeners(
+              clients.host(), clients.advertised(), brokers == null ? 0 : brokers.advertised()));
     }
     set(command, "log.dirs", plan.dataDirectory().toString());
     NodePlan.Port peers = plan.peers();
     if (peers != null) {
-      set(command, "ritsem.cluster.address", "127.0.0.1:" + peers.advertised());
+      set(command, "ritsem.cluster.address", peers.host() + ":" + peers.advertised());
       if (peers.advertised() != peers.bound()) {
-        set(command, "ritsem.cluster.bind.address", "127.0.0.1:" + peers.bound());
+        set(command, "ritsem.cluster.bind.address", peers.host() + ":" + peers.bound());
       }
       set(
           command,
           "controller.quorum.voters",
           plan.voters().stream()
-              .map(voter -> voter.nodeId() + "@127.0.0.1:" + voter.port())
+              .map(voter -> voter.nodeId() + "@" + voter.host() + ":" + voter.port())
               .collect(Collectors.joining(",")));
     }
     options
@@ -58,7 +62,10 @@ final class ScriptLauncher implements NodeLauncher {
                     command,
                     key,
                     key.equals("listeners")
-                        ? listeners(clients.bound(), brokers == null ? 0 : brokers.bound())
+                        ? listeners(
+                                clients.host(),
+                                clients.bound(),
+                                brokers == null ? 0 : brokers.bound())
                             + ","
                             + value
                         : value));
@@ -79,8 +86,12 @@ final class ScriptLauncher implements NodeLauncher {
   }
 
   /** A listener for clients and, unless its port is 0, one with TLS for brokers. */
-  private static String listeners(int clients, int brokers) {
-    return "PLAINTEXT://127.0.0.1:" + clients + (brokers == 0 ? "" : ",SSL://127.0.0.1:" + brokers);
+  private static String listeners(String host, int clients, int brokers) {
+    return "PLAINTEXT://"
+        + host
+        + ":"
+        + clients
+        + (brokers == 0 ? "" : ",SSL://" + host + ":" + brokers);
   }
 
   private static void set(List<String> command, String key, String value) {

@@ -9,9 +9,11 @@ import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.node.internal.RunningNode;
 import dev.ritsem.node.internal.StartObserver;
 import dev.ritsem.node.internal.SystemResources;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +22,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Starts a node whose writes and flushes block while a file exists. */
+/**
+ * Starts a node whose writes and flushes block while a file exists, for at most the milliseconds in
+ * it.
+ */
 final class StallingDiskLauncher implements NodeLauncher {
   static Path flagOf(Path dataDirectory) {
     return dataDirectory.resolveSibling(dataDirectory.getFileName() + ".stalls");
@@ -62,14 +67,30 @@ final class StallingDiskLauncher implements NodeLauncher {
     }
   }
 
+  private static void stall(Path flag) throws IOException {
+    long start = System.nanoTime();
+    while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) < delayMs(flag)) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    }
+  }
+
+  private static long delayMs(Path flag) throws IOException {
+    try {
+      String text = Files.readString(flag);
+      return text.isEmpty() ? Long.MAX_VALUE : Long.parseLong(text);
+    } catch (NoSuchFileException well) {
+      return 0;
+    }
+  }
+
   private static <T> T stalling(Class<T> type, T real, Path flag) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
             (proxy, method, arguments) -> {
-              while (method.getName().matches("write|force.*") && Files.exists(flag)) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+              if (method.getName().matches("write|force.*")) {
+                stall(flag);
               }
               try {
                 Object result = method.invoke(real, arguments);

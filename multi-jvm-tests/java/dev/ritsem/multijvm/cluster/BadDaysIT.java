@@ -9,6 +9,7 @@ import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
 import dev.ritsem.multijvm.ExternalProgram;
+import dev.ritsem.multijvm.NetworkNamespaces;
 import dev.ritsem.multijvm.NodeOptions;
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that are sick but not dead, and lost disks: the entries of the troubleshooting guide. */
@@ -51,6 +53,17 @@ class BadDaysIT {
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final int RECORDS_PER_SECOND = 100;
   private static final TopicPartition RIDES = new TopicPartition("rides", 0);
+  private static final String SLOW_DISK = "a disk is stalled or very slow";
+  private static final String UNREACHABLE = "other brokers cannot connect to it";
+  private static final NodeOptions REBALANCING =
+      NodeOptions.defaults().with("leader.imbalance.check.interval.seconds", "2");
+
+  /** The connections between a leader and the other nodes that a firewall blocks. */
+  enum Blocked {
+    INBOUND,
+    OUTBOUND,
+    BROKER_PORT
+  }
 
   @RegisterExtension final RealCluster cluster = RealCluster.of(3);
 
@@ -65,12 +78,7 @@ class BadDaysIT {
   @ValueSource(booleans = {false, true})
   void aLeaderWhoseDiskHangsLosesItsPartitionsAndGetsThemBack(boolean isController)
       throws IOException {
-    cluster
-        .with(
-            NodeOptions.defaults()
-                .with("leader.imbalance.check.interval.seconds", "2")
-                .with("num.network.threads", "1"))
-        .prepare(directory);
+    cluster.with(REBALANCING.with("num.network.threads", "1")).prepare(directory);
     List<Path> stalls = cluster.nodes().stream().map(RealNode::installStallingDisk).toList();
     cluster.restore();
     try (AuditedTopic topic = AuditedTopic.start(cluster, "hanging", RECORDS_PER_SECOND)) {
@@ -87,12 +95,30 @@ class BadDaysIT {
         assertThat(client.getInputStream().read()).as("a waiting client is let go").isNegative();
       }
       topic.awaitFlow();
+      healthMustShowDemotion(sick, SLOW_DISK);
 
       Files.delete(stalls.get(sick.nodeId() - 1));
-      Deadline.in(LIMIT)
-          .await(sick + " leads again", () -> leads(sick, topic.name()), cluster::logTails);
-      AuditedTopic.awaitAllInSync(cluster, topic.name());
-      topic.audit();
+      awaitReturnAndAudit(sick, topic);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderWhoseDiskIsVerySlowLosesItsPartitionsAndGetsThemBack(boolean isController)
+      throws IOException {
+    cluster.with(REBALANCING).prepare(directory);
+    List<Path> stalls = cluster.nodes().stream().map(RealNode::installStallingDisk).toList();
+    cluster.restore();
+    try (AuditedTopic topic = AuditedTopic.start(cluster, "slow", RECORDS_PER_SECOND)) {
+      RealNode sick = topic.leader(isController);
+
+      Path delayMs = Files.writeString(stalls.get(sick.nodeId() - 1), "1500");
+      awaitFailover(sick, topic.name());
+      topic.awaitFlow();
+      healthMustShowDemotion(sick, SLOW_DISK);
+
+      Files.delete(delayMs);
+      awaitReturnAndAudit(sick, topic);
     }
   }
 
@@ -119,7 +145,7 @@ class BadDaysIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aOneWayCutFailsOver(boolean isInbound) {
-    cluster.behindProxies().start(directory);
+    cluster.with(REBALANCING).behindProxies().start(directory);
     try (AuditedTopic topic = AuditedTopic.start(cluster, "cut", RECORDS_PER_SECOND)) {
       RealNode cut = topic.leader(/* isController= */ false);
       Party own = Party.node(cut.nodeId());
@@ -131,24 +157,103 @@ class BadDaysIT {
       awaitFailover(cut, topic.name());
 
       cluster.restore();
-      AuditedTopic.awaitAllInSync(cluster, topic.name());
+      awaitReturnAndAudit(cut, topic);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderWhoseBrokerPortIsCutOffFailsOver(boolean isController) {
+    cluster.with(REBALANCING).behindProxies().start(directory);
+    try (AuditedTopic topic = AuditedTopic.start(cluster, "cut", RECORDS_PER_SECOND)) {
+      RealNode cut = topic.leader(isController);
+
+      for (RealNode other : cluster.others(cut)) {
+        cluster
+            .network()
+            .drop(Party.node(other.nodeId()), Party.node(cut.nodeId()), cut.brokerPort());
+      }
+      awaitFailover(cut, topic.name());
       topic.awaitFlow();
-      topic.audit();
+      healthMustShowDemotion(cut, UNREACHABLE);
+
+      cluster.restore();
+      awaitReturnAndAudit(cut, topic);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OUTBOUND,true",
+    "OUTBOUND,false",
+    "INBOUND,true",
+    "INBOUND,false",
+    "BROKER_PORT,false"
+  })
+  void aOneWayCutBetweenNetworkNamespacesFailsOver(Blocked blocked, boolean isController) {
+    assumeTrue(NetworkNamespaces.arePossible(), "needs root, network namespaces, ip and iptables");
+    cluster.with(REBALANCING).inNamespaces().start(directory);
+    try (AuditedTopic topic = AuditedTopic.start(cluster, "cut", RECORDS_PER_SECOND)) {
+      RealNode cut = topic.leader(isController);
+
+      for (RealNode other : cluster.others(cut)) {
+        switch (blocked) {
+          case INBOUND -> cluster.namespaces().block(other, cut);
+          case OUTBOUND -> cluster.namespaces().block(cut, other);
+          case BROKER_PORT -> cluster.namespaces().block(other, cut, cut.brokerPort());
+        }
+      }
+      awaitFailover(cut, topic.name());
+      topic.awaitFlow();
+      if (blocked == Blocked.BROKER_PORT) {
+        healthMustShowDemotion(cut, UNREACHABLE);
+      }
+
+      cluster.restore();
+      awaitReturnAndAudit(cut, topic);
     }
   }
 
   private void awaitFailover(RealNode sick, String topic) {
     Deadline.in(FAILOVER)
-        .await(sick + " leads nothing", () -> !leads(sick, topic), cluster::logTails);
+        .await(
+            "others lead the partitions of " + sick,
+            () -> leadersSeenBeside(sick, topic).allMatch(id -> id > 0 && id != sick.nodeId()),
+            cluster::logTails);
   }
 
-  private boolean leads(RealNode node, String topic) throws IOException {
-    return WireConnection.metadata(cluster.others(node).get(0).address(), topic)
-        .topics()
-        .find(topic)
-        .partitions()
-        .stream()
-        .anyMatch(partition -> partition.leaderId() == node.nodeId());
+  /** On a busy machine, one run of the command may give up on all nodes. */
+  private void healthMustShowDemotion(RealNode sick, String reason) {
+    String problem = "Node " + sick.nodeId() + " has lost its leaderships: " + reason;
+    Deadline.in(LIMIT)
+        .await(
+            "health says it",
+            () -> {
+              assertThat(ritsem("health").out()).contains(problem);
+              return true;
+            });
+  }
+
+  private void awaitReturnAndAudit(RealNode healed, AuditedTopic topic) {
+    Deadline.in(LIMIT)
+        .await(
+            healed + " leads again",
+            () -> leadersSeenBeside(healed, topic.name()).anyMatch(id -> id == healed.nodeId()),
+            cluster::logTails);
+    AuditedTopic.awaitAllInSync(cluster, topic.name());
+    topic.awaitFlow();
+    topic.audit();
+  }
+
+  /** The leader of each partition, according to another node. */
+  private IntStream leadersSeenBeside(RealNode node, String topic) throws IOException {
+    var partitions =
+        WireConnection.metadata(cluster.others(node).get(0).address(), topic)
+            .topics()
+            .find(topic)
+            .partitions();
+    assertThat(partitions).hasSize(AuditedTopic.PARTITIONS);
+    return partitions.stream().mapToInt(partition -> partition.leaderId());
   }
 
   @Test

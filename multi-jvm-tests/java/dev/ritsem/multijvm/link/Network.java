@@ -4,9 +4,10 @@ import dev.ritsem.testkit.internal.ProxyDirection;
 import dev.ritsem.testkit.internal.TcpProxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -24,7 +25,8 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class Network implements AutoCloseable {
-  private record Pair(Party from, Party to) {}
+  /** One direction of the connections to a port, of either party. */
+  private record Pair(Party from, Party to, int port) {}
 
   private final Diallers diallers;
   private final Map<Pair, ProxyDirection> directions = new ConcurrentHashMap<>();
@@ -49,12 +51,18 @@ public final class Network implements AutoCloseable {
                     .map(
                         from ->
                             new TcpProxy.Directions(
-                                direction(from, owner), direction(owner, from)))));
+                                direction(from, owner, accepted.getLocalPort()),
+                                direction(owner, from, accepted.getLocalPort())))));
   }
 
   /** One-way loss: what {@code from} sends to {@code to} does not arrive; responding do. */
   public void drop(Party from, Party to) {
-    direction(from, to).hold();
+    proxies.forEach(proxy -> drop(from, to, proxy.port()));
+  }
+
+  /** The same for the connections to one port only. */
+  public void drop(Party from, Party to, int port) {
+    direction(from, to, port).hold();
   }
 
   /** Nothing passes between the two, in either direction. */
@@ -79,7 +87,7 @@ public final class Network implements AutoCloseable {
    * meanwhile wait their turn, so a busy link becomes narrow as well as slow.
    */
   public void delay(Party from, Party to, Duration by) {
-    direction(from, to).delay(by);
+    proxies.forEach(proxy -> direction(from, to, proxy.port()).delay(by));
   }
 
   /** Ends all faults. Delayed data arrives now. */
@@ -98,7 +106,7 @@ public final class Network implements AutoCloseable {
   /** The current faults, for a failure's message. */
   @Override
   public String toString() {
-    List<String> held = new ArrayList<>();
+    Set<String> held = new TreeSet<>();
     directions.forEach(
         (pair, direction) -> {
           if (direction.isHeld()) {
@@ -108,7 +116,7 @@ public final class Network implements AutoCloseable {
     return held.isEmpty() ? "every link carries" : "held: " + held;
   }
 
-  private ProxyDirection direction(Party from, Party to) {
-    return directions.computeIfAbsent(new Pair(from, to), pair -> new ProxyDirection());
+  private ProxyDirection direction(Party from, Party to, int port) {
+    return directions.computeIfAbsent(new Pair(from, to, port), pair -> new ProxyDirection());
   }
 }

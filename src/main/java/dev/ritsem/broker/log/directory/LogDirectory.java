@@ -482,7 +482,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     Set<TopicPartition> present = new HashSet<>();
     for (Disk.Entry entry : disk.list(path)) {
       Matcher name = PARTITION.matcher(entry.name());
-      if (name.matches()) {
+      if (name.matches() && !entry.name().equals(ForeignPartitions.KAFKA_METADATA)) {
         present.add(new TopicPartition(name.group(1), Integer.parseInt(name.group(2))));
       }
     }

@@ -77,6 +77,22 @@ class LogDirectoryTest {
     assertThat(open().clusterId()).isEqualTo(clusterId);
   }
 
+  /** Otherwise the controller does not learn that a disk is new, and may elect its empty logs. */
+  @Test
+  void theDirectoryThatKeepsKafkaOutIsNoPartition() throws IOException {
+    LogDirectory first = open();
+    assertThat(first.hadPartitions()).isFalse();
+    first.close();
+    disk.createDirectories(DATA.resolve(ForeignPartitions.KAFKA_METADATA));
+
+    LogDirectory second = open();
+    assertThat(second.hadPartitions()).isFalse();
+    log(second).close();
+    second.close();
+
+    assertThat(open().hadPartitions()).isTrue();
+  }
+
   @Test
   void refusesTheDirectoryOfAnotherNodeOrCluster() {
     open().close();

@@ -31,9 +31,10 @@ import picocli.CommandLine.Parameters;
       "                                                    place no new replicas on this disk",
       "  ritsem move rides:0 --disk 2:/disk-2              move a replica to another disk",
       "",
-      "Exit codes: 0 all directories are usable; 1 some have failed, are nearly full or are unknown."
+      "Exit codes: 0 all directories are usable; 1 some are failed, full, nearly full or unknown."
     })
 public final class DisksCommand extends DiagnosticCommand {
+  private static final String FULL = "full";
   private static final String NEARLY_FULL = "nearly full";
 
   @Parameters(
@@ -45,7 +46,7 @@ public final class DisksCommand extends DiagnosticCommand {
   /**
    * A log directory.
    *
-   * @param state usable, nearly full, cordoned, failed or unknown
+   * @param state usable, nearly full, full, cordoned, failed or unknown
    * @param strays partitions that the cluster's metadata do not know
    */
   record Disk(
@@ -70,13 +71,20 @@ public final class DisksCommand extends DiagnosticCommand {
       return new Disk(
           one.broker(),
           one.path(),
-          one.failed()
-              ? "failed"
-              : one.isNearlyFull() ? NEARLY_FULL : one.cordoned() ? "cordoned" : "usable",
+          stateOf(one),
           one.partitions().size(),
           one.usedBytes(),
           one.usableBytes(),
           one.strays());
+    }
+
+    private static String stateOf(LogDirectory one) {
+      if (one.failed()) {
+        return "failed";
+      } else if (one.details().resources().fullDirectories().contains(one.path())) {
+        return FULL;
+      }
+      return one.isNearlyFull() ? NEARLY_FULL : one.cordoned() ? "cordoned" : "usable";
     }
   }
 
@@ -101,7 +109,8 @@ public final class DisksCommand extends DiagnosticCommand {
     } else {
       print(disks);
     }
-    return disks.stream().allMatch(disk -> disk.isKnown() && !disk.state().equals(NEARLY_FULL))
+    return disks.stream()
+            .allMatch(disk -> disk.isKnown() && !List.of(FULL, NEARLY_FULL).contains(disk.state()))
         ? ExitCode.OK
         : ExitCode.FAILED;
   }

@@ -16,6 +16,13 @@ public interface StartObserver {
   default void waitingFor(List<BrokerId> missing) {}
 
   /**
+   * The voters are there, but have elected no controller.
+   *
+   * @param reason the cause and its remedy; empty if this node does not know them
+   */
+  default void waitingForController(String reason) {}
+
+  /**
    * The console can be opened, or not. Comes soon after the node serves, and again if a node of a
    * cluster restarts in its process.
    *

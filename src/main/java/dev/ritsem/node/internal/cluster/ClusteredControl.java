@@ -407,7 +407,12 @@ public final class ClusteredControl implements NodeControl {
   public CompletionStage<String> join() {
     FirstImage first =
         new FirstImage(
-            system, parts.images(), this::missingVoters, parts.directories(), parts.observer());
+            system,
+            parts.images(),
+            this::missingVoters,
+            this::lostQuorum,
+            parts.directories(),
+            parts.observer());
     return joined.thenCompose(member -> first.arrival());
   }
 

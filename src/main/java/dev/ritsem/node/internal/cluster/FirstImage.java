@@ -9,6 +9,7 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.node.internal.StartObserver;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -25,9 +26,13 @@ final class FirstImage {
   private static final Duration FIRST_REPORT_DELAY = Duration.ofSeconds(2);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
+  /** An empty node cannot tell a lost quorum from a slow election, except by the time it takes. */
+  private static final int REPORTS_PER_ELECTION = 2;
+
   private final ActorSystem<?> system;
   private final ImageArrivals arrivals;
   private final Supplier<List<BrokerId>> missingVoters;
+  private final Supplier<Optional<String>> lostQuorum;
   private final LogDirectories directories;
   private final StartObserver observer;
 
@@ -35,11 +40,13 @@ final class FirstImage {
       ActorSystem<?> system,
       ImagePublisher images,
       Supplier<List<BrokerId>> missingVoters,
+      Supplier<Optional<String>> lostQuorum,
       LogDirectories directories,
       StartObserver observer) {
     this.system = system;
     this.arrivals = new ImageArrivals(images);
     this.missingVoters = missingVoters;
+    this.lostQuorum = lostQuorum;
     this.directories = directories;
     this.observer = observer;
   }
@@ -47,7 +54,7 @@ final class FirstImage {
   /** Completes with the cluster id. */
   CompletionStage<String> arrival() {
     CompletableFuture<ClusterImage> first = arrivals.reached(1).toCompletableFuture();
-    report(first, FIRST_REPORT_DELAY);
+    report(first, 0);
     return first.thenApply(
         image -> {
           observer.waitingFor(List.of());
@@ -55,24 +62,29 @@ final class FirstImage {
         });
   }
 
-  private void report(CompletableFuture<ClusterImage> first, Duration delay) {
+  private void report(CompletableFuture<ClusterImage> first, int earlierReports) {
     system
         .scheduler()
         .scheduleOnce(
-            delay,
+            earlierReports == 0 ? FIRST_REPORT_DELAY : REPORT_INTERVAL,
             () -> {
               if (!first.isDone()) {
-                report();
-                report(first, REPORT_INTERVAL);
+                report(earlierReports);
+                report(first, earlierReports + 1);
               }
             },
             system.executionContext());
   }
 
-  private void report() {
+  private void report(int earlierReports) {
     List<BrokerId> missing = missingVoters.get();
     if (missing.isEmpty()) {
       logger.info("Joined the cluster; waiting for its controller");
+      Optional<String> reason = lostQuorum.get();
+      if (reason.isPresent()
+          || (directories.clusterId().isEmpty() && earlierReports >= REPORTS_PER_ELECTION)) {
+        observer.waitingForController(reason.orElse(""));
+      }
     } else {
       logger.info(
           "Waiting for {}: {}",

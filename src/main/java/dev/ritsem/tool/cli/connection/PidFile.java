@@ -38,6 +38,7 @@ public final class PidFile {
    * @param endpoints {@code LISTENER://host:port}; none before the node serves
    * @param console its address, or {@code none} and the reason; empty if it is not known yet
    * @param waitingFor the nodes that the start waits for, as text; mostly empty
+   * @param obstacle why the start cannot finish by itself, with the remedy; mostly empty
    * @param clientSettings what clients on this machine need to reach the node; null for nothing
    * @param directory the log directory that has the file
    */
@@ -48,6 +49,7 @@ public final class PidFile {
       List<String> endpoints,
       String console,
       String waitingFor,
+      String obstacle,
       @Nullable Path clientSettings,
       Path directory) {
     public Entry {
@@ -99,12 +101,17 @@ public final class PidFile {
       List<String> endpoints,
       String console,
       @Nullable Path clientSettings) {
-    write(directory, nodeId, clusterId, endpoints, console, "", clientSettings);
+    write(directory, nodeId, clusterId, endpoints, console, "", "", clientSettings);
   }
 
   /** Writes the file of a node that starts. */
   public static void writeStarting(Path directory, int nodeId, String waitingFor) {
-    write(directory, nodeId, "", List.of(), "", waitingFor, null);
+    writeStarting(directory, nodeId, waitingFor, "");
+  }
+
+  /** Writes the file of a node whose start needs help. */
+  public static void writeStarting(Path directory, int nodeId, String waitingFor, String obstacle) {
+    write(directory, nodeId, "", List.of(), "", waitingFor, obstacle, null);
   }
 
   private static void write(
@@ -114,6 +121,7 @@ public final class PidFile {
       List<String> endpoints,
       String console,
       String waitingFor,
+      String obstacle,
       @Nullable Path clientSettings) {
     RecordedProcess self = RecordedProcess.of(ProcessHandle.current());
     String text =
@@ -127,6 +135,7 @@ public final class PidFile {
             "endpoints=" + String.join(",", endpoints),
             "console=" + console.lines().collect(Collectors.joining(" ")),
             "waiting.for=" + waitingFor,
+            "obstacle=" + obstacle,
             "client.settings=" + (clientSettings == null ? "" : clientSettings),
             "");
     try {
@@ -170,6 +179,7 @@ public final class PidFile {
               endpoints.isEmpty() ? List.of() : List.of(endpoints.split(",", -1)),
               values.getOrDefault("console", ""),
               values.getOrDefault("waiting.for", ""),
+              values.getOrDefault("obstacle", ""),
               clientSettings.isEmpty() ? null : Path.of(clientSettings),
               directory));
     } catch (IOException | RuntimeException e) {

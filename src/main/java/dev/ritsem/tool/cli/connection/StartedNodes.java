@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,18 +153,21 @@ public final class StartedNodes {
   }
 
   private static String stillStarting(PidFile.Entry node) {
+    if (!node.obstacle().isEmpty()) {
+      return node.obstacle();
+    }
     return "node %s is still starting%s. Check its log, or wait longer with --timeout"
         .formatted(
             node.nodeId(),
             node.waitingFor().isEmpty() ? "" : " and is waiting for " + node.waitingFor());
   }
 
-  /** A node that is starting; empty if another one already serves clients. */
+  /** A starting node, preferably one that knows an obstacle; empty if another serves clients. */
   private Optional<PidFile.Entry> starting() {
     List<PidFile.Entry> nodes = nearest();
     return nodes.stream().anyMatch(PidFile.Entry::serves)
         ? Optional.empty()
-        : nodes.stream().findFirst();
+        : nodes.stream().min(Comparator.comparing(node -> node.obstacle().isEmpty()));
   }
 
   private List<PidFile.Entry> nearest() {

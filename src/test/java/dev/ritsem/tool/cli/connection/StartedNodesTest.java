@@ -123,6 +123,19 @@ class StartedNodesTest {
         .hasMessageContaining("node 1 is still starting and is waiting for node 2");
   }
 
+  @Test
+  void theNodeThatKnowsWhyNoneCanStartIsQuoted() throws IOException {
+    String reason = "The metadata quorum is lost";
+    PidFile.writeStarting(Files.createDirectories(here.resolve("data/node-1")), 1, "");
+    PidFile.writeStarting(
+        Files.createDirectories(here.resolve("data/node-2")), 2, "the controller", reason);
+    PrintWriter err = new PrintWriter(Writer.nullWriter());
+
+    assertThatThrownBy(() -> new StartedNodes(records, here).awaitStart(err, Duration.ofMillis(1)))
+        .isInstanceOf(ToolException.class)
+        .hasMessage(reason);
+  }
+
   private Path node(String name, String clusterId, String endpoints) throws IOException {
     Path data = Files.createDirectories(directory.resolve(name));
     PidFile.write(data, 1, clusterId, List.of(endpoints.split(",", -1)), "", null);

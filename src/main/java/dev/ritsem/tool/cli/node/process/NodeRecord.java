@@ -58,6 +58,13 @@ final class NodeRecord implements StartObserver {
     }
   }
 
+  @Override
+  public synchronized void waitingForController(String reason) {
+    if (!settled && directory != null) {
+      PidFile.writeStarting(directory, nodeId, "the controller", reason);
+    }
+  }
+
   synchronized void serves(RitsemNode node) {
     if (!settled) {
       settled = true;

@@ -97,7 +97,8 @@ enum NodeState {
           ("retry if the machine is busy; 'kill -CONT %1$s' resumes a paused process; if it "
                   + "hangs, use 'kill -9 %1$s' and restart it, which preserves acknowledged records")
               .formatted(node.pid());
-      case STARTING, WAITING, RUNNING -> "";
+      case WAITING -> node.obstacle();
+      case STARTING, RUNNING -> "";
     };
   }
 }

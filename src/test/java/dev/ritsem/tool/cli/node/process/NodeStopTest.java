@@ -29,6 +29,7 @@ class NodeStopTest {
               List.of(),
               "",
               "",
+              "",
               null,
               Path.of("data"));
       StringWriter out = new StringWriter();

@@ -33,6 +33,21 @@ final class OwnDisk {
     return all;
   }
 
+  /** The command, to be run with the disk of that process. */
+  static List<String> sharedWith(long pid, List<String> command) {
+    List<String> all =
+        new ArrayList<>(List.of("nsenter", "--target", Long.toString(pid), "--mount", "--wd"));
+    if (!isRoot()) {
+      all.addAll(List.of("--user", "--preserve-credentials"));
+    }
+    all.addAll(command);
+    return all;
+  }
+
+  private static boolean isRoot() {
+    return System.getProperty("user.name", "").equals("root");
+  }
+
   static boolean isPossible() {
     List<String> probe = new ArrayList<>(namespace());
     probe.add("true");
@@ -52,7 +67,7 @@ final class OwnDisk {
   }
 
   private static List<String> namespace() {
-    return System.getProperty("user.name", "").equals("root")
+    return isRoot()
         ? List.of("unshare", "--mount")
         : List.of("unshare", "--map-root-user", "--mount");
   }

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -95,12 +96,17 @@ public final class RealNode implements Reachable {
 
   /** Starts the process and returns at once. */
   public void launch() {
+    launch(plan, UnaryOperator.identity());
+  }
+
+  private void launch(NodePlan wanted, UnaryOperator<List<String>> wrapper) {
     if (isRunning()) {
       throw new IllegalStateException(this + " already runs");
     }
     try {
       Files.createDirectories(logFile.getParent());
-      ProcessBuilder builder = launcher.command(plan);
+      ProcessBuilder builder = launcher.command(wanted);
+      builder.command(wrapper.apply(builder.command()));
       builder.redirectErrorStream(true);
       builder.redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()));
       process = ChildGuard.start(builder);
@@ -248,6 +254,32 @@ public final class RealNode implements Reachable {
       }
     } catch (IOException full) {
       // As full as it gets.
+    }
+  }
+
+  /** Stops the node, and starts it on the same {@link NodeOptions#withDisk own disk}. */
+  public void restartOnOwnDisk() throws IOException {
+    Process keeper =
+        ChildGuard.start(
+            new ProcessBuilder(OwnDisk.sharedWith(pid(), List.of("sh", "-c", "echo; exec cat"))));
+    try {
+      if (keeper.getInputStream().read() < 0) {
+        throw new IOException("cannot keep the disk of " + this);
+      }
+      stop();
+      launch(
+          new NodePlan(
+              plan.nodeId(),
+              plan.clients(),
+              plan.brokers(),
+              plan.peers(),
+              plan.voters(),
+              plan.dataDirectory(),
+              plan.options().withDisk("")),
+          command -> OwnDisk.sharedWith(keeper.pid(), command));
+      awaitReady();
+    } finally {
+      ChildGuard.end(keeper);
     }
   }
 

@@ -23,11 +23,15 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -52,6 +56,7 @@ class BadDaysIT {
   private static final Duration FAILOVER = Duration.ofSeconds(10);
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final int RECORDS_PER_SECOND = 100;
+  private static final int VERSIONS = 16;
   private static final TopicPartition RIDES = new TopicPartition("rides", 0);
   private static final String SLOW_DISK = "a disk is stalled or very slow";
   private static final String UNREACHABLE = "other brokers cannot connect to it";
@@ -257,49 +262,111 @@ class BadDaysIT {
   }
 
   @Test
-  void writesResumeAfterAllDisksWereFull() {
+  void writesResumeAfterAllDisksWereFull() throws IOException {
     assumeTrue(RealNode.canHaveOwnDisk(), "needs mount namespaces");
     cluster
         .with(
             NodeOptions.defaults()
                 .withDisk("96m")
+                .with("log.cleaner.backoff.ms", "500")
                 .with("log.retention.check.interval.ms", "1000")
                 .with("log.segment.delete.delay.ms", "0"))
         .start(directory);
-    List<Long> pids = cluster.nodes().stream().map(RealNode::pid).toList();
     createRides();
-    ProducerRecord<byte[], byte[]> large = new ProducerRecord<>(RIDES.topic(), new byte[500_000]);
-    try (KafkaProducer<byte[], byte[]> producer =
-        Clients.producer(cluster, Map.of("enable.idempotence", false, "retries", 0))) {
-      Throwable refusal =
-          Stream.generate(() -> failureOf(() -> Clients.answer(producer.send(large))))
-              .limit(1_000)
-              .flatMap(List::stream)
-              .findFirst()
-              .orElseThrow();
+    TopicPartition compacted = createWithOneKey("compacted");
+    TopicPartition deleted = createWithOneKey("deleted");
+    try (Admin admin = Clients.admin(cluster);
+        KafkaProducer<byte[], byte[]> producer =
+            Clients.producer(cluster, Map.of("enable.idempotence", false, "retries", 0))) {
+      fillAllDisks(producer);
+      assertThat(ritsem("disks").out()).containsPattern("\\d +full ");
+      commit(admin, 1);
 
-      assertThat(refusal)
-          .rootCause()
-          .isInstanceOf(KafkaStorageException.class)
-          .hasMessageContaining("disk is full");
+      cluster.node(2).restartOnOwnDisk();
+      List<Long> pids = cluster.nodes().stream().map(RealNode::pid).toList();
       assertThat(Clients.readAll(cluster, RIDES)).hasSizeGreaterThan(100);
-      Deadline.in(LIMIT)
-          .await(
-              "health says it",
-              () -> ritsem("health").out().contains("is full: it refuses new records"));
+      commit(admin, 2);
+      fillAllDisks(producer);
 
-      ritsem("configs", "--alter", "--topic", RIDES.topic(), "--add-config", "retention.ms=1000")
-          .mustSucceed();
-      Deadline.in(LIMIT)
-          .await(
-              "writes resume",
-              () -> failureOf(() -> Clients.answer(producer.send(large))).isEmpty(),
-              cluster::logTails);
+      alter(compacted, "cleanup.policy=compact");
+      awaitWrites(producer);
+      assertThat(Clients.readAll(cluster, compacted)).hasSizeBetween(1, VERSIONS - 1);
+      fillAllDisks(producer);
+
+      Clients.answer(admin.deleteTopics(List.of(deleted.topic())).all());
+      awaitWrites(producer);
+      fillAllDisks(producer);
+
+      alter(RIDES, "retention.ms=1000");
+      awaitWrites(producer);
+      AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
+      assertThat(cluster.nodes().stream().filter(RealNode::isRunning).map(RealNode::pid))
+          .isEqualTo(pids);
     }
-    AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
-    assertThat(cluster.nodes().stream().filter(RealNode::isRunning).map(RealNode::pid))
-        .isEqualTo(pids);
-    assertThat(cluster.logTails()).doesNotContain("No space left");
+    cluster.nodes().forEach(node -> assertThat(node.log()).doesNotContain("No space left"));
+  }
+
+  /** A topic with several segments, which compaction or deletion can free. */
+  private TopicPartition createWithOneKey(String topic) {
+    Clients.createTopic(
+        cluster, new NewTopic(topic, 1, (short) 3).configs(Map.of("segment.bytes", "1048576")));
+    AuditedTopic.awaitAllInSync(cluster, topic);
+    try (KafkaProducer<byte[], byte[]> producer = Clients.producer(cluster, Map.of())) {
+      Clients.produce(producer, Collections.nCopies(VERSIONS, large(topic)));
+    }
+    return new TopicPartition(topic, 0);
+  }
+
+  private static ProducerRecord<byte[], byte[]> large(String topic) {
+    return new ProducerRecord<>(topic, new byte[1], new byte[500_000]);
+  }
+
+  private void fillAllDisks(KafkaProducer<byte[], byte[]> producer) {
+    Deadline.in(LIMIT)
+        .await(
+            "the producer is told that the disk is full",
+            () ->
+                Stream.generate(() -> failureOfWrite(producer))
+                    .limit(1_000)
+                    .flatMap(List::stream)
+                    .limit(1)
+                    .anyMatch(BadDaysIT::saysDiskIsFull),
+            cluster::logTails);
+    Deadline.in(LIMIT)
+        .await(
+            "health says it",
+            () -> ritsem("health").out().contains("is full: it refuses new records"));
+  }
+
+  private static boolean saysDiskIsFull(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            cause ->
+                cause instanceof KafkaStorageException
+                    && cause.toString().contains("disk is full"));
+  }
+
+  private void awaitWrites(KafkaProducer<byte[], byte[]> producer) {
+    Deadline.in(LIMIT)
+        .await("writes resume", () -> failureOfWrite(producer).isEmpty(), cluster::logTails);
+  }
+
+  private static List<Throwable> failureOfWrite(KafkaProducer<byte[], byte[]> producer) {
+    return failureOf(() -> Clients.answer(producer.send(large(RIDES.topic()))));
+  }
+
+  private void alter(TopicPartition partition, String config) {
+    ritsem("configs", "--alter", "--topic", partition.topic(), "--add-config", config)
+        .mustSucceed();
+  }
+
+  private static void commit(Admin admin, long offset) {
+    Map<TopicPartition, OffsetAndMetadata> offsets = Map.of(RIDES, new OffsetAndMetadata(offset));
+    Clients.answer(admin.alterConsumerGroupOffsets("billing", offsets).all());
+    assertThat(
+            Clients.answer(
+                admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata()))
+        .isEqualTo(offsets);
   }
 
   private static List<Throwable> failureOf(Runnable action) {
@@ -312,7 +379,9 @@ class BadDaysIT {
     createRides();
     produce(100);
     RealNode survivor = cluster.node(1);
-    cluster.others(survivor).forEach(RealNode::kill);
+    TopicPartition behind = leaveBehind(survivor);
+    Clients.awaitAllInSync(cluster, RIDES.topic(), 2);
+    cluster.others(survivor).stream().filter(RealNode::isRunning).forEach(RealNode::kill);
     cluster.others(survivor).forEach(RealNode::loseDisk);
     cluster.others(survivor).forEach(RealNode::launch);
     Deadline.in(LIMIT)
@@ -331,12 +400,44 @@ class BadDaysIT {
     cluster.restore();
 
     AuditedTopic.awaitAllInSync(cluster, RIDES.topic());
+    Deadline.in(LIMIT)
+        .await(
+            "health names the partition whose in-sync replicas were lost",
+            () -> ritsem("health").out().matches("(?s)FAILING: .* behind-0\\b.*"),
+            () -> ritsem("health").toString());
+    assertThat(ritsem("health", behind.toString()).out()).contains("--accept-data-loss");
+    ritsem("elect", behind.topic() + ":0", "--accept-data-loss").mustSucceed();
+    Clients.awaitAllInSync(cluster, behind.topic(), 2);
+    assertThat(Clients.readAll(cluster, behind)).as("what the survivor had").hasSize(10);
+    Deadline.in(LIMIT)
+        .await(
+            "health has no complaint left",
+            () -> !ritsem("health").out().startsWith("FAILING"),
+            () -> ritsem("health").toString());
+
     survivor.kill();
     produce(1);
     assertThat(Clients.readAll(cluster, RIDES))
         .hasSize(101)
         .last()
         .satisfies(record -> assertThat(record.leaderEpoch().orElseThrow()).isGreaterThan(99_999));
+  }
+
+  /** A partition of which the node has 10 of 15 records. Its only in-sync replica is stopped. */
+  private TopicPartition leaveBehind(RealNode node) {
+    RealNode leader = cluster.others(node).get(0);
+    String topic = "behind";
+    Clients.createTopic(
+        cluster,
+        new NewTopic(topic, Map.of(0, List.of(leader.nodeId(), node.nodeId())))
+            .configs(Map.of("min.insync.replicas", "1")));
+    Clients.awaitAllInSync(cluster, topic, 2);
+    produce(topic, 10);
+    node.stop();
+    produce(topic, 5);
+    leader.stop();
+    node.start();
+    return new TopicPartition(topic, 0);
   }
 
   @Test
@@ -367,11 +468,15 @@ class BadDaysIT {
   }
 
   private void produce(int count) {
+    produce(RIDES.topic(), count);
+  }
+
+  private void produce(String topic, int count) {
     try (KafkaProducer<byte[], byte[]> producer = Clients.producer(cluster, Map.of())) {
       Clients.produce(
           producer,
           IntStream.range(0, count)
-              .mapToObj(i -> new ProducerRecord<byte[], byte[]>(RIDES.topic(), new byte[1]))
+              .mapToObj(i -> new ProducerRecord<byte[], byte[]>(topic, new byte[1]))
               .toList());
     }
   }

@@ -136,6 +136,7 @@ public final class ControllerActor
   private final ActorContext<Command> context;
   private final ControllerDeployment deployment;
   private final ControllerSettings settings;
+  private final TimerScheduler<Command> timers;
   private final ControllerCore core;
   private final Supplier<List<ObserverStatus>> observers;
   private final CommitListener commits;
@@ -187,11 +188,17 @@ public final class ControllerActor
             context ->
                 Behaviors.withTimers(
                     timers -> {
-                      startTimers(timers, core.periodic());
                       watchWriter(context);
                       return entrance.droppingOverdue(
                           new ControllerActor(
-                              context, deployment, settings, core, observers, commits, entrance));
+                              context,
+                              timers,
+                              deployment,
+                              settings,
+                              core,
+                              observers,
+                              commits,
+                              entrance));
                     }));
     // All that matters is in the journal, so the actor recovers from any other failure.
     return Supervised.restarting(
@@ -209,15 +216,9 @@ public final class ControllerActor
         .tell(new EventStream.Subscribe<>(QuorumNode.WriterStopped.class, adapter));
   }
 
-  private static void startTimers(
-      TimerScheduler<Command> timers, List<SubjectControl.Periodic> periodic) {
-    periodic.forEach(
-        one -> timers.startTimerWithFixedDelay(one.name(), new Due(one), one.interval()));
-    timers.startTimerWithFixedDelay(new DropOverdue(), Controller.DEFAULT_TIMEOUT);
-  }
-
   private ControllerActor(
       ActorContext<Command> context,
+      TimerScheduler<Command> timers,
       ControllerDeployment deployment,
       ControllerSettings settings,
       ControllerCore core,
@@ -229,6 +230,7 @@ public final class ControllerActor
         SupervisorStrategy.restartWithBackoff(
             RESTART_DELAY_MIN, RESTART_DELAY_MAX, RESTART_DELAY_JITTER));
     this.context = context;
+    this.timers = timers;
     this.deployment = deployment;
     this.settings = settings;
     this.core = core;
@@ -337,6 +339,9 @@ public final class ControllerActor
     if (!image.isFormatted() || image.clusterId().equals(clusterIdWith(image))) {
       commits.recovered(image);
     }
+    // Akka has cancelled them if the journal has failed.
+    core.periodic()
+        .forEach(one -> timers.startTimerWithFixedDelay(one.name(), new Due(one), one.interval()));
     context.getSelf().tell(new Start());
   }
 

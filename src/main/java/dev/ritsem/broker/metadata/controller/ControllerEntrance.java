@@ -1,8 +1,13 @@
 package dev.ritsem.broker.metadata.controller;
 
+import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.PreRestart;
+import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.base.ErrorCode;
@@ -11,6 +16,7 @@ import dev.ritsem.broker.metadata.controller.ControllerActor.Ask;
 import dev.ritsem.broker.metadata.controller.ControllerActor.ClientArrived;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
 import dev.ritsem.broker.metadata.controller.ControllerActor.DropOverdue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way of clients' requests to a {@link ControllerActor}, around its mailbox and its stash.
@@ -41,16 +47,46 @@ public final class ControllerEntrance {
   }
 
   /**
-   * Drops overdue requests before the controller can stash a {@link DropOverdue}. After an outage
-   * of the journal, several of these in a row would also drop the requests that have just arrived.
+   * Sends {@link DropOverdue} regularly, and drops overdue requests before it can be stashed. After
+   * an outage of the journal, several of these in a row would also drop the requests that have just
+   * arrived.
    */
   Behavior<Command> droppingOverdue(Behavior<Command> controller) {
     return Behaviors.intercept(OverdueDropper::new, controller);
   }
 
   private final class OverdueDropper extends BehaviorInterceptor<Command, Command> {
+    /** No timer of the actor, because Akka cancels those whenever the journal fails. */
+    private @Nullable Cancellable ticks;
+
     OverdueDropper() {
       super(Command.class);
+    }
+
+    @Override
+    public Behavior<Command> aroundStart(
+        TypedActorContext<Command> context, PreStartTarget<Command> target) {
+      Behavior<Command> started = target.start(context);
+      ActorRef<Command> self = context.asJava().getSelf();
+      ActorSystem<?> system = context.asJava().getSystem();
+      ticks =
+          system
+              .scheduler()
+              .scheduleWithFixedDelay(
+                  Controller.DEFAULT_TIMEOUT,
+                  Controller.DEFAULT_TIMEOUT,
+                  () -> self.tell(new DropOverdue()),
+                  system.executionContext());
+      return started;
+    }
+
+    @Override
+    public Behavior<Command> aroundSignal(
+        TypedActorContext<Command> context, Signal signal, SignalTarget<Command> target) {
+      if (ticks != null && (signal instanceof PostStop || signal instanceof PreRestart)) {
+        ticks.cancel();
+      }
+      return target.apply(context, signal);
     }
 
     @Override

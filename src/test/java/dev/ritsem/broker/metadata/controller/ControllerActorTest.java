@@ -70,6 +70,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -388,6 +389,42 @@ class ControllerActorTest {
     var unused = create(controller.onBehalfOf("eve"), "b");
 
     assertThat(answer(create(controller.onBehalfOf("bob"), "c"))).allMatch(TopicResult::succeeded);
+  }
+
+  /** Akka cancels the timers of a persistent actor when its journal fails. */
+  @Test
+  void periodicDecisionsGoOnAfterAFailureOfTheJournal() throws Exception {
+    Semaphore decided = new Semaphore(0);
+    SubjectControl periodic =
+        new SubjectControl() {
+          @Override
+          public void register(Decisions decisions) {}
+
+          @Override
+          public List<Periodic> periodic() {
+            return List.of(
+                new Periodic(
+                    "count",
+                    Duration.ofMillis(10),
+                    image -> {
+                      decided.release();
+                      return List.of();
+                    }));
+          }
+        };
+    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(), periodic));
+    Controller controller =
+        new ControllerProxy(
+            spawnIn(deployment(), ClusterFixture.settings(), core, publisher),
+            actors.system(),
+            publisher);
+    answer(controller.ask(new ReserveProducerIds()));
+    journal.failNextPersisted(ControllerActor.PERSISTENCE_ID.id());
+    var unused = controller.ask(new ReserveProducerIds());
+    answer(controller.ask(new ReserveProducerIds()));
+    decided.drainPermits();
+
+    assertThat(decided.tryAcquire(20, 10, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

@@ -526,7 +526,7 @@ final class PartitionCoordinator<
 
     @Override
     public long batchBytesMax() {
-      return partition.view().config().batchRules().maxMessageBytes();
+      return partition.view().config().batchBytesMax();
     }
 
     @Override

@@ -54,7 +54,15 @@ public final class Supervised {
     return child;
   }
 
-  /** Stops such a child on purpose. */
+  /** Spawns a child whose end the parent learns from this message, instead of failing. */
+  public static <P, T> ActorRef<T> reportingChild(
+      ActorContext<P> parent, Behavior<T> behavior, String name, P onStop) {
+    ActorRef<T> child = parent.spawn(ErrorContainment.of(behavior), name);
+    parent.watchWith(child, onStop);
+    return child;
+  }
+
+  /** Stops a {@linkplain #child child} on purpose. */
   public static void stop(ActorContext<?> parent, ActorRef<?> child) {
     parent.unwatch(child);
     parent.stop(child);

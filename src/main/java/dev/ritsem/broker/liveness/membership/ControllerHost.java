@@ -150,12 +150,12 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
         .onMessage(Members.class, this::onMembers)
         .onMessage(Lost.class, this::onLost)
         .onMessage(MembersLost.class, this::onMembersLost)
-        .onMessage(ControllerAppointment.class, this::onAppointment)
+        .onMessage(ControllerAppointment.class, this::onControllerAppointment)
         .onMessage(Elected.class, this::onElected)
-        .onMessage(ControllerClaim.class, this::onClaim)
-        .onMessage(ControllerClaimReceived.class, this::onClaimReceived)
+        .onMessage(ControllerClaim.class, this::onControllerClaim)
+        .onMessage(ControllerClaimReceived.class, this::onControllerClaimReceived)
         .onMessage(Stopped.class, stopped -> onStopped())
-        .onMessage(Repeat.class, repeat -> sendWhatIsDue())
+        .onMessage(Repeat.class, repeat -> onRepeat())
         .build();
   }
 
@@ -195,7 +195,7 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
     return this;
   }
 
-  private Behavior<Command> onAppointment(ControllerAppointment appointment) {
+  private Behavior<Command> onControllerAppointment(ControllerAppointment appointment) {
     core.appointed(appointment.afterEpoch(), nowMs());
     return follow();
   }
@@ -207,7 +207,7 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
     return sendWhatIsDue();
   }
 
-  private Behavior<Command> onClaim(ControllerClaim claim) {
+  private Behavior<Command> onControllerClaim(ControllerClaim claim) {
     take(claim);
     send(claim.member(), new ControllerClaimReceived(self, claim.epoch()));
     return follow();
@@ -219,7 +219,7 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
     }
   }
 
-  private Behavior<Command> onClaimReceived(ControllerClaimReceived received) {
+  private Behavior<Command> onControllerClaimReceived(ControllerClaimReceived received) {
     core.confirmed(received.member(), received.epoch());
     return this;
   }
@@ -231,6 +231,10 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
     running = null;
     stopping = false;
     return follow();
+  }
+
+  private Behavior<Command> onRepeat() {
+    return sendWhatIsDue();
   }
 
   private Behavior<Command> sendWhatIsDue() {
@@ -277,8 +281,7 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
     ActorRef<Command> host = getContext().getSelf();
     Behavior<ControllerMessage> controller =
         ControllerSingleton.create(parts, brokers -> new EpochReports(brokers, host));
-    running = getContext().spawn(controller, "controller");
-    getContext().watchWith(running, new Stopped());
+    running = Supervised.reportingChild(getContext(), controller, "controller", new Stopped());
   }
 
   private void send(long uid, HostMessage message) {

@@ -173,8 +173,22 @@ final class KnownSchemas {
     if (!backlog.isReading && !backlog.wanted.isEmpty()) {
       backlog.isReading = true;
       int id = backlog.wanted.keySet().iterator().next();
-      reading.place(backlog.account).execute(() -> finish(backlog, id, findOrRead(backlog, id)));
+      reading.place(backlog.account).execute(() -> readAndFinish(backlog, id));
     }
+  }
+
+  private void readAndFinish(Backlog backlog, int id) {
+    Schema schema;
+    boolean concernsAll;
+    try {
+      schema = findOrRead(backlog, id);
+      concernsAll = schema.isUnavailable();
+    } catch (PeakMemory.NoMemoryNow e) {
+      // Smaller ones may fit.
+      schema = failed(reason(e), true);
+      concernsAll = false;
+    }
+    finish(backlog, id, schema, concernsAll);
   }
 
   // A schema that is not valid makes the libraries throw many kinds of exceptions and errors.
@@ -189,7 +203,7 @@ final class KnownSchemas {
     } catch (FileNotFoundException e) {
       return failed(reason(e), false);
     } catch (PeakMemory.NoMemoryNow e) {
-      return failed(reason(e), true);
+      throw e;
     } catch (RuntimeException | Error e) {
       HeapExhaustion.report(e);
       return failed("the schema cannot be used: " + reason(e), false);
@@ -208,7 +222,7 @@ final class KnownSchemas {
    * the same. All fail only for that account, because its schema or its other calls may be the
    * cause.
    */
-  private void finish(Backlog backlog, int id, Schema schema) {
+  private void finish(Backlog backlog, int id, Schema schema, boolean concernsAll) {
     if (!schema.isUnavailable()) {
       // A schema that was read for another account meanwhile stays.
       schemas.addUnless(
@@ -216,14 +230,11 @@ final class KnownSchemas {
     }
     List<CompletableFuture<Void>> done = new ArrayList<>();
     synchronized (this) {
-      if (schema.isUnavailable()) {
-        for (int wanted : backlog.wanted.keySet()) {
-          unavailable.put(new IdOfAccount(backlog.account, wanted), schema);
+      for (int ended : concernsAll ? List.copyOf(backlog.wanted.keySet()) : List.of(id)) {
+        if (schema.isUnavailable()) {
+          unavailable.put(new IdOfAccount(backlog.account, ended), schema);
         }
-        done.addAll(backlog.wanted.values());
-        backlog.wanted.clear();
-      } else {
-        done.add(Objects.requireNonNull(backlog.wanted.remove(id)));
+        done.add(Objects.requireNonNull(backlog.wanted.remove(ended)));
       }
       backlog.isReading = false;
       readNext(backlog);

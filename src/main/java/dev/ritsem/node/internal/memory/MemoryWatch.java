@@ -35,6 +35,9 @@ public final class MemoryWatch {
   /** A heap that was freed shows it only after a collection, which may be long in coming. */
   private static final Duration COLLECTION_INTERVAL = Duration.ofSeconds(30);
 
+  /** Collections that only look for garbage take at most a tenth of the time. */
+  private static final int PAUSE_FACTOR = 10;
+
   private static final int HOLDERS_NAMED = 3;
 
   private final MemoryBudget budget;
@@ -45,6 +48,7 @@ public final class MemoryWatch {
   /** Guarded by this, like all below. */
   private boolean isNearlyFull;
 
+  private Duration pause = Duration.ZERO;
   private long refusals;
   private long lostClaims;
   private @Nullable Long measuredAt;
@@ -83,10 +87,11 @@ public final class MemoryWatch {
     boolean collects =
         heap.isFullerThan(Heap.NEARLY_FULL)
             ? isDue(collectedAt, COLLECTION_INTERVAL, now)
-            : heap.isFullerWithGarbageThan(WORTH_COLLECTING);
+            : isDue(collectedAt, pause, now) && heap.isFullerWithGarbageThan(WORTH_COLLECTING);
     if (collects) {
       collectedAt = now;
       heap.collect();
+      pause = Duration.ofNanos(clock.nanoTime() - now).multipliedBy(PAUSE_FACTOR);
     }
     boolean was = isNearlyFull;
     isNearlyFull = heap.isFullerThan(Heap.NEARLY_FULL);

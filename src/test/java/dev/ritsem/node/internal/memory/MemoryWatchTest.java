@@ -30,6 +30,7 @@ class MemoryWatchTest {
     private double garbage;
     private double afterCollection;
     private int collections;
+    private Runnable onCollect = () -> {};
 
     @Override
     public boolean isFullerThan(double share) {
@@ -49,6 +50,7 @@ class MemoryWatchTest {
     @Override
     public void collect() {
       collections++;
+      onCollect.run();
       garbage = 0;
       afterCollection = live;
     }
@@ -99,6 +101,18 @@ class MemoryWatchTest {
     checkFor(1);
 
     assertThat(admits()).isFalse();
+  }
+
+  @Test
+  void slowCollectionsOfGarbageTakeATenthOfTheTime() {
+    heap.live = 0.8;
+    heap.onCollect = () -> clock.advanceMs(2_000);
+    for (int seconds = 0; seconds < 30; seconds++) {
+      heap.garbage = 0.15;
+      checkFor(1);
+    }
+
+    assertThat(heap.collections).isEqualTo(2);
   }
 
   @Test

@@ -119,7 +119,8 @@ public record SocketServerSettings(
           .documentation(
               "Maximum memory for in-flight requests, including partially received requests. At"
                   + " the limit the node stops reading from sockets. A single user or"
-                  + " unauthenticated address may use no more memory than remains free. -1: half"
+                  + " unauthenticated address may use no more memory than remains free. A request"
+                  + " above seven eighths of it, and above 8 MB, closes its connection. -1: half"
                   + " of the JVM's maximum heap.")
           .build();
 

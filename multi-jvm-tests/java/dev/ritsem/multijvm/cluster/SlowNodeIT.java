@@ -97,6 +97,8 @@ class SlowNodeIT {
     slow.pause();
     Deadline.in(NOT_HELD_UP)
         .await("its removal", () -> logged(three, DOWNING) > 0, three::logTails);
+    // Until it is removed too, so that no gossip tells it.
+    Stopwatch.start().holdUntil(SERVES_AGAIN);
     slow.resume();
 
     awaitServing(three, slow, SERVES_AFTER_RESTART);

@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.broker.RegisteredLogDir;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.kraft.KraftTakeover;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.hosting.LocalReplicas;
@@ -57,6 +58,8 @@ final class SimulatedBroker {
     Settings settings = cluster.scenario().settings();
     LogDirectories locked =
         LogDirectories.lock(machine.disk(), cluster.scenario().logDirectories(), machine.id());
+    // As a node does at this point, for the file that keeps Apache Kafka out.
+    machine.disk().createDirectories(locked.paths().get(0).resolve(KraftTakeover.DIRECTORY));
     List<LogDirectory> directories =
         locked.open(Cluster.CLUSTER_ID, cluster.ids(), machine.clock());
     ActorSystem<Void> system = process.system();

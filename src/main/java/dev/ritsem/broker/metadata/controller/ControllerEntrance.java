@@ -11,6 +11,7 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Ask;
 import dev.ritsem.broker.metadata.controller.ControllerActor.ClientArrived;
@@ -75,7 +76,7 @@ public final class ControllerEntrance {
               .scheduleWithFixedDelay(
                   Controller.DEFAULT_TIMEOUT,
                   Controller.DEFAULT_TIMEOUT,
-                  () -> self.tell(new DropOverdue()),
+                  PeriodicTask.of("drop overdue requests", () -> self.tell(new DropOverdue())),
                   system.executionContext());
       return started;
     }

@@ -81,7 +81,7 @@ class ControlMessagesTest {
                   null,
                   true));
 
-  /** Messages that stay on the controller's node, which are never encoded. */
+  /** Messages that stay on their node, which are never encoded. */
   private static final Set<String> LOCAL =
       Set.of(
           "Start",
@@ -90,6 +90,7 @@ class ControlMessagesTest {
           "ClientTurn",
           "DropOverdue",
           "Due",
+          "Moved",
           "PolicyChecked",
           "WriterStopped");
 

@@ -345,11 +345,11 @@ public final class LogLoader {
 
   /**
    * Apache Kafka's compaction can end a segment before the next one begins. Such segments are
-   * sealed in the first manifest.
+   * sealed in the first manifest, and their log has a {@link GapMark} that outlasts the journal.
    */
   private boolean hasNoGapsOfKafka() throws IOException {
     return state.manifest().flushedOffset() > 0
-        || (!config.compacts()
+        || ((!config.compacts() || (lacksJournal && !gaps.exists()))
             && StoredTopicId.read(disk, directory).filter(id -> !id.isKafkas()).isPresent());
   }
 
@@ -490,7 +490,7 @@ public final class LogLoader {
     boolean isUnknown =
         manifest.epochs().isEmpty()
             || manifest.segments().stream().anyMatch(one -> one.endOffset() > last.baseOffset());
-    if (!isUnknown || last.sizeInBytes() == 0) {
+    if (!isUnknown || (last.sizeInBytes() == 0 && !(config.compacts() && isKafkas()))) {
       return;
     }
     if (config.compacts()) {
@@ -502,8 +502,11 @@ public final class LogLoader {
   }
 
   private boolean endsWithGapOfKafka(Segment segment, PartitionFiles files) throws IOException {
-    return StoredTopicId.read(disk, directory).filter(StoredTopicId::isKafkas).isPresent()
-        && SegmentTail.hasGap(segment, files.hasIndexes(segment.baseOffset()));
+    return isKafkas() && SegmentTail.hasGap(segment, files.hasIndexes(segment.baseOffset()));
+  }
+
+  private boolean isKafkas() throws IOException {
+    return StoredTopicId.read(disk, directory).filter(StoredTopicId::isKafkas).isPresent();
   }
 
   private KnownEpochs knownEpochs() {

@@ -423,6 +423,29 @@ class ManifestCheckTest extends LogFixture {
   }
 
   @Test
+  void aMissingSegmentOfOurOwnCompactedLogIsNoGapAfterTheJournalIsLost() {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log.integrity().journaled(manifest.withGeneration(1));
+    disk.lose(segment(2));
+
+    openWith(LogManifest.lost(0));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
+  }
+
+  @Test
+  void aGapThatKafkaMayHaveLeftIsNoDamageAfterTheJournalIsLost() {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log.integrity().journaled(manifest.withGeneration(1));
+    disk.put(LogFileNames.file(DIRECTORY, 6, GapMark.SUFFIX), new byte[0]);
+    disk.lose(segment(2));
+
+    openWith(LogManifest.lost(0));
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
   void theEmptyFileOfAMissingSegmentIsNoGapAfterTheJournalIsLost() {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
     disk.put(segment(2), new byte[0]);

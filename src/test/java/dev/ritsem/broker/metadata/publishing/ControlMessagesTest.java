@@ -249,7 +249,8 @@ class ControlMessagesTest {
   }
 
   private static boolean isLocal(Class<?> message) {
-    return message.getName().startsWith(ControllerActor.class.getName())
+    return Set.of("ControllerActor", "ControllerForwarder")
+            .contains(message.getNestHost().getSimpleName())
         && LOCAL.contains(message.getSimpleName());
   }
 

@@ -50,6 +50,9 @@ public final class VoterMajority extends DowningStrategy {
 
     /** Whether these members are to be downed now. */
     boolean isOver(java.util.Set<UniqueAddress> toDown, Collection<Member> members);
+
+    /** Whether a member has been unreachable for longer than a busy machine explains. */
+    boolean isMoreThanBusy();
   }
 
   /**
@@ -123,7 +126,7 @@ public final class VoterMajority extends DowningStrategy {
           && delay.isOver(
               CollectionConverters.asJava(toDown), CollectionConverters.asJava(allMembersInDC()));
     } catch (IllegalStateException contradiction) {
-      return true; // the resolver downs all members then
+      return delay.isMoreThanBusy(); // the resolver downs all members then
     }
   }
 

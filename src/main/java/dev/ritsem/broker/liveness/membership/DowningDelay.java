@@ -20,16 +20,26 @@ import java.util.function.Predicate;
  * It is downed earlier if
  *
  * <ul>
- *   <li>any member joins, leaves or is down, because Akka completes no such change while a member
- *       is unreachable;
+ *   <li>any member leaves or is down, because Akka completes no such change while a member is
+ *       unreachable;
  *   <li>its process has ended, and so have those of the other unreachable members;
  *   <li>this node is downed with it. A node in the minority receives no metadata, and its restart
  *       makes its clients turn to other nodes.
  * </ul>
  *
- * <p>Until then it is <em>lost</em>, and a controller on it is replaced ({@link ControllerHost}).
+ * <p>While a member joins, nodes are starting, and may fall silent for lack of processor time. The
+ * join then waits for {@link #BUSY_NANOS}, and so does the restart of a minority.
+ *
+ * <p>Until it is downed, a member is <em>lost</em>, and a controller on it is replaced ({@link
+ * ControllerHost}).
  */
 final class DowningDelay implements VoterMajority.Delay {
+  /** The longest silence that a busy machine explains. */
+  private static final long BUSY_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final Set<MemberStatus> JOINING =
+      Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
+
   private final UniqueAddress self;
   private final long stableNanos;
   private final long timeoutNanos;
@@ -91,15 +101,27 @@ final class DowningDelay implements VoterMajority.Delay {
    */
   @Override
   public boolean isOver(Set<UniqueAddress> toDown, Collection<Member> members) {
+    boolean isAnyJoining = members.stream().anyMatch(member -> JOINING.contains(member.status()));
     boolean isOver =
-        toDown.contains(self)
-            || members.stream().anyMatch(member -> !member.status().equals(MemberStatus.up()))
+        (isAnyJoining ? isMoreThanBusy() : toDown.contains(self))
+            || members.stream().anyMatch(DowningDelay::isDeparting)
             || toDown.stream().allMatch(member -> hasEnded.test(member.address()))
             || toDown.stream().anyMatch(this::hasTimedOut);
-    if (!isOver && nanoTime.getAsLong() - changedAt >= stableNanos) {
+    if (!isOver && !toDown.contains(self) && nanoTime.getAsLong() - changedAt >= stableNanos) {
       onLost.accept(toDown);
     }
     return isOver;
+  }
+
+  @Override
+  public boolean isMoreThanBusy() {
+    long now = nanoTime.getAsLong();
+    return unreachableSince.values().stream()
+        .anyMatch(since -> now - since >= Math.min(BUSY_NANOS, timeoutNanos));
+  }
+
+  private static boolean isDeparting(Member member) {
+    return !member.status().equals(MemberStatus.up()) && !JOINING.contains(member.status());
   }
 
   private boolean hasTimedOut(UniqueAddress member) {

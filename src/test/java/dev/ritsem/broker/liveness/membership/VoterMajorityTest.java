@@ -1,6 +1,7 @@
 package dev.ritsem.broker.liveness.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import akka.actor.Address;
 import akka.cluster.Member;
@@ -33,6 +34,7 @@ class VoterMajorityTest {
   private static final UniqueAddress FIFTH = address(5);
 
   private static final int STABLE_MS = 1_000;
+  private static final int BUSY_MS = 10_000;
   private static final int TIMEOUT_MS = 60_000;
 
   /** Empty until they are known. */
@@ -275,11 +277,53 @@ class VoterMajorityTest {
   }
 
   @Test
-  void aSilentMemberDoesNotBlockAJoin() {
+  void aSilentMemberBlocksAJoinOnlyAsLongAsItMayBeBusy() {
     miss(THIRD);
     majority.add(member(FOURTH, MemberStatus.joining(), Set.of("dc-default")));
+    clock.advanceMs(BUSY_MS - 1);
+    assertThat(downedNow()).isEmpty();
+    assertThat(lost).containsExactly(THIRD);
 
+    clock.advanceMs(1);
     assertThat(downedNow()).containsExactly(THIRD);
+  }
+
+  @Test
+  void aMemberInTheMinorityWaitsWhileTheClusterForms() {
+    majority.add(member(FOURTH, MemberStatus.weaklyUp(), Set.of("dc-default")));
+    miss(SECOND, THIRD);
+    clock.advanceMs(BUSY_MS - 1);
+    assertThat(downedNow()).isEmpty();
+    assertThat(lost).as("it appoints no controller").isEmpty();
+
+    clock.advanceMs(1);
+    assertThat(downedNow()).contains(SELF);
+  }
+
+  /** The reports of five nodes that have started together on two processors. */
+  @Test
+  void contradictoryReportsDownNoMemberThatMayBeBusy() {
+    majority.add(member(FOURTH, MemberStatus.up()));
+    majority.add(member(FIFTH, MemberStatus.up()));
+    for (UniqueAddress missed : Set.of(SECOND, THIRD, FOURTH)) {
+      majority.addUnreachable(member(missed, MemberStatus.up()));
+    }
+    majority.setReachability(
+        Reachability.empty()
+            .unreachable(SELF, THIRD)
+            .unreachable(THIRD, SECOND)
+            .unreachable(THIRD, FOURTH)
+            .unreachable(FIFTH, FOURTH));
+    majority.setSeenBy(
+        CollectionConverters.asScala(Set.of(SELF.address(), SECOND.address(), FIFTH.address()))
+            .toSet());
+    assertThatIllegalStateException().isThrownBy(this::downed);
+
+    clock.advanceMs(BUSY_MS - 1);
+    assertThat(unreachable()).isEmpty();
+
+    clock.advanceMs(1);
+    assertThat(unreachable()).isNotEmpty();
   }
 
   @Test

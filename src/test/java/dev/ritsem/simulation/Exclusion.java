@@ -35,8 +35,7 @@ enum Exclusion {
    */
   EXPIRED_RECORDS("A corrupt segment can outlive its intact copies"),
   /**
-   * No replica of a compacted log loses both segments and its journal. A journal is not restored on
-   * its own while a log has records that a later leader has replaced.
+   * A journal is not restored on its own while a log has records that a later leader has replaced.
    */
   GAPS_WITHOUT_MANIFEST("Without a journal, missing segments can go unnoticed"),
   /**

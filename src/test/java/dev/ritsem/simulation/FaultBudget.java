@@ -88,7 +88,6 @@ final class FaultBudget {
       }
       return false;
     }
-    spared.take(damage);
     voters.take(damage);
     if (damage.changes(BrokerProcess.JOURNAL_CHECKPOINT)) {
       observer.report(invariant -> invariant.journalCheckpointAltered(damage.victim().id()));

@@ -1,22 +1,14 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The {@linkplain Exclusion exclusions} that depend on which files a fault changes. */
 final class SparedFiles {
   private final Cluster cluster;
-  private final Set<BrokerId> withDamagedJournal = new HashSet<>();
-
-  /** The brokers that have lost a segment of a compacted log, or its end. */
-  private final Set<BrokerId> withMissingSegment = new HashSet<>();
 
   SparedFiles(Cluster cluster) {
     this.cluster = cluster;
@@ -26,19 +18,7 @@ final class SparedFiles {
     return (Exclusion.FAILED_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
         || (Exclusion.FAILED_DIRECTORY.applies() && losesNoteOfFailedFlush(damage))
         || (Exclusion.PAGE_CACHE.applies() && forgesFirstBatch(damage))
-        || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage))
         || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && hidesReplacedRecords(damage));
-  }
-
-  /** The damage is about to happen. */
-  void take(DamageTrial damage) {
-    BrokerId victim = damage.victim().id();
-    if (damage.changes(BrokerProcess.JOURNAL)) {
-      withDamagedJournal.add(victim);
-    }
-    if (shortensCompactedLog(damage)) {
-      withMissingSegment.add(victim);
-    }
   }
 
   static boolean mayHaveIoErrors(Path file) {
@@ -80,30 +60,6 @@ final class SparedFiles {
 
   private static @Nullable StoredBatch firstBatch(SimulatedDisk disk, Path file) {
     return StoredBatch.at(ByteBuffer.wrap(SegmentScanner.content(disk, file)), 0);
-  }
-
-  /** Without its manifest a compacted log cannot tell missing segments from Apache Kafka's gaps. */
-  private boolean mayHideGaps(DamageTrial damage) {
-    BrokerId victim = damage.victim().id();
-    if (!damage.changes(BrokerProcess.JOURNAL)) {
-      return withDamagedJournal.contains(victim) && shortensCompactedLog(damage);
-    }
-    return damage.after().files().stream().anyMatch(SegmentScanner::isSegment)
-        && (withMissingSegment.contains(victim)
-            || compactedLogs(victim).anyMatch(log -> log.hasCutSegment(damage.after())));
-  }
-
-  private boolean shortensCompactedLog(DamageTrial damage) {
-    return Set.of(Fault.LOST_FILE, Fault.CUT_FILE, Fault.LOST_WRITE).contains(damage.fault())
-        && compactedLogs(damage.victim().id())
-            .flatMap(log -> log.segments(damage.before()).stream())
-            .anyMatch(damage::changes);
-  }
-
-  private Stream<SegmentScanner> compactedLogs(BrokerId broker) {
-    return cluster.observer().partitions().stream()
-        .filter(partition -> partition.log().isCompacted())
-        .map(partition -> partition.scanner(broker));
   }
 
   /**

@@ -325,6 +325,9 @@ public final class LogLoader {
         ManifestCheck.of(
             disk, directory, state.manifest(), found, expected(files, found), setAside));
     segments.forEach(segment -> segment.setCreatedMs(nowMs));
+    if (found.size() > 1 && config.compacts() && isKafkas()) {
+      TakeoverMark.write(disk, directory, files.logs().lastKey());
+    }
   }
 
   private ManifestCheck.Expected expected(PartitionFiles files, List<Segment> found)
@@ -333,7 +336,8 @@ public final class LogLoader {
     return new ManifestCheck.Expected(
         startByEpochs(),
         lacksJournal,
-        found.size() > 1 && hasNoGapsOfKafka() ? flushed : 0,
+        found.size() > 1 ? endOfGapsOfKafka(files) : Long.MAX_VALUE,
+        flushed,
         knownEpochs(),
         mayHaveGaps(),
         !mayHaveGaps()
@@ -345,12 +349,18 @@ public final class LogLoader {
 
   /**
    * Apache Kafka's compaction can end a segment before the next one begins. Such segments are
-   * sealed in the first manifest, and their log has a {@link GapMark} that outlasts the journal.
+   * sealed in the first manifest, and lie below a {@link TakeoverMark}, which outlasts the journal.
+   *
+   * @return the offset below which there may be such gaps that the manifest does not explain
    */
-  private boolean hasNoGapsOfKafka() throws IOException {
-    return state.manifest().flushedOffset() > 0
-        || ((!config.compacts() || (lacksJournal && !gaps.exists()))
-            && StoredTopicId.read(disk, directory).filter(id -> !id.isKafkas()).isPresent());
+  private long endOfGapsOfKafka(PartitionFiles files) throws IOException {
+    if (state.manifest().flushedOffset() > 0) {
+      return 0;
+    }
+    boolean isOurs = StoredTopicId.read(disk, directory).filter(id -> !id.isKafkas()).isPresent();
+    return isOurs && (lacksJournal || !config.compacts())
+        ? TakeoverMark.read(files)
+        : Long.MAX_VALUE;
   }
 
   /**
@@ -490,7 +500,7 @@ public final class LogLoader {
     boolean isUnknown =
         manifest.epochs().isEmpty()
             || manifest.segments().stream().anyMatch(one -> one.endOffset() > last.baseOffset());
-    if (!isUnknown || (last.sizeInBytes() == 0 && !(config.compacts() && isKafkas()))) {
+    if (!isUnknown || last.sizeInBytes() == 0) {
       return;
     }
     if (config.compacts()) {

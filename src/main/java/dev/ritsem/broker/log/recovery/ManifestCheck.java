@@ -54,12 +54,14 @@ public final class ManifestCheck {
    * @param startOffset where it begins if the manifest has no records; {@code Long.MAX_VALUE} if
    *     that is unknown
    * @param lacksJournal whether the log has had a manifest that its journal has lost
-   * @param contiguousUpTo below this offset each segment ends where the next one begins
+   * @param contiguousFrom from this offset on, each segment ends where the next one begins
+   * @param contiguousUpTo that holds only below this offset
    * @param gapless whether the log has a journal, and no trace of a compaction
    */
   record Expected(
       long startOffset,
       boolean lacksJournal,
+      long contiguousFrom,
       long contiguousUpTo,
       KnownEpochs epochs,
       boolean compacted,
@@ -116,7 +118,7 @@ public final class ManifestCheck {
         && (expected.lacksJournal() || found.size() > 1 || found.get(0).sizeInBytes() > 0)) {
       check.addIfMissing(expected.startOffset(), UNKNOWN_BYTES);
     }
-    check.fillUnsealedGaps(expected.contiguousUpTo());
+    check.fillUnsealedGaps();
     for (Segment closed : check.segments.headMap(check.segments.lastKey()).values()) {
       check.compare(closed, check.segments.higherKey(closed.baseOffset()));
     }
@@ -252,11 +254,12 @@ public final class ManifestCheck {
    * Finds what is missing behind the segments that the manifest does not list, because it is lost
    * or older, or because they are from before a compaction.
    */
-  private void fillUnsealedGaps(long contiguousUpTo) throws IOException {
+  private void fillUnsealedGaps() throws IOException {
     for (Segment segment : List.copyOf(segments.headMap(segments.lastKey()).values())) {
       long baseOffset = segment.baseOffset();
       long nextBase = segments.higherKey(baseOffset);
-      if (nextBase <= contiguousUpTo
+      if (nextBase > expected.contiguousFrom()
+          && nextBase <= expected.contiguousUpTo()
           && nextBase > manifest.localStartOffset()
           && !sealed.containsKey(baseOffset)
           && !doubtful.contains(baseOffset)

@@ -16,6 +16,7 @@ import dev.ritsem.testing.OldMessages;
 import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -434,7 +435,7 @@ class ManifestCheckTest extends LogFixture {
   }
 
   @Test
-  void aGapThatKafkaMayHaveLeftIsNoDamageAfterTheJournalIsLost() {
+  void aMissingSegmentOfACopiedCompactedLogIsNoGapAfterTheJournalIsLost() {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
     log.integrity().journaled(manifest.withGeneration(1));
     disk.put(LogFileNames.file(DIRECTORY, 6, GapMark.SUFFIX), new byte[0]);
@@ -442,7 +443,31 @@ class ManifestCheckTest extends LogFixture {
 
     openWith(LogManifest.lost(0));
 
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
+  }
+
+  @Test
+  void aGapThatKafkaHasLeftIsNoDamageAfterTheJournalIsLost() {
+    takeOverWithGap();
+
+    openWith(LogManifest.lost(0));
+
     assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void aMissingSegmentFromAfterATakeoverIsNoGapAfterTheJournalIsLost() {
+    takeOverWithGap();
+    openWith(manifest);
+    log.roll();
+    fill(2);
+    log.roll();
+    log.close();
+    disk.lose(segment(END));
+
+    log = open(new OpenState(true, END + 2, 0, END + 2).with(LogManifest.lost(0), 0));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(END, END + 2));
   }
 
   @Test
@@ -550,6 +575,19 @@ class ManifestCheckTest extends LogFixture {
     openWith(new LogManifest(0, 4, END, 0, manifest.epochs(), List.of(), List.of(), 4));
 
     assertThat(closed(0).health().lacksSnapshot()).isFalse();
+  }
+
+  /** Kafka has compacted the second segment away. */
+  private void takeOverWithGap() {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    disk.lose(segment(2));
+    disk.put(
+        DIRECTORY.resolve(LogFileNames.PARTITION_METADATA),
+        ("version: 0\ntopic_id: " + ID.topicId() + "\n").getBytes(StandardCharsets.UTF_8));
+    openWith(LogManifest.EMPTY);
+    log.close();
+    manifest = log.integrity().manifest().withGeneration(1);
+    log.integrity().journaled(manifest);
   }
 
   private void openWith(LogManifest journaled) {

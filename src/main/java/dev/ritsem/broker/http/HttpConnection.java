@@ -66,6 +66,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final int PARAMETERS_MAX = 200;
 
+  /** What a long text holds while it is sent: one part, and what the others are made of. */
+  private static final int LONG_TEXT_BYTES = 1 << 20;
+
   /**
    * What the connections of a server share.
    *
@@ -490,6 +493,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (reply instanceof Document document) {
       send(context, responder, document);
     } else if (reply instanceof HttpReply.LongText text) {
+      response = parts.bodies().claim(owner, LONG_TEXT_BYTES, () -> close(context));
       responder.send(text);
     } else if (reply instanceof HttpReply.Dialogue parted) {
       dialogue =
@@ -555,6 +559,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     busy = false;
     expectWithin(context, REQUEST_MS_MAX);
-    context.channel().config().setAutoRead(true);
+    // Only after the loop has read its other sockets: the next request may have arrived already.
+    var unused = context.executor().schedule(() -> readNext(context), 0, TimeUnit.NANOSECONDS);
+  }
+
+  private void readNext(ChannelHandlerContext context) {
+    if (!busy) {
+      context.channel().config().setAutoRead(true);
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,6 +64,12 @@ class SlowHttpClientTest {
                                 .answer(
                                     call ->
                                         HttpReply.text("text/plain", "x".repeat(RESPONSE_BYTES))),
+                            HttpRoute.get("/long", "A long text.")
+                                .forEveryone()
+                                .answer(
+                                    call ->
+                                        new HttpReply.LongText(
+                                            "text/plain", List.of("x").iterator())),
                             HttpRoute.get("/fault", "An error.")
                                 .answer(
                                     call -> {
@@ -149,6 +156,32 @@ class SlowHttpClientTest {
     var unused = channel.close();
 
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aLongTextTakesMemoryWhileItIsSent() {
+    channel.pipeline().addLast(new FullSocket());
+    open();
+    send("GET /long HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    channel.runPendingTasks();
+
+    assertThat(channel.isOpen()).as("the budget is smaller than one part").isFalse();
+  }
+
+  @Test
+  void pipelinedRequestsAreAnsweredInDifferentRoundsOfTheLoop() {
+    open();
+    channel.pipeline().addAfter("HttpServerCodec#0", null, new FlowControlHandler());
+    String request = "GET /missing HTTP/1.1\r\nHost: localhost\r\n\r\n";
+
+    channel
+        .pipeline()
+        .fireChannelRead(Unpooled.copiedBuffer(request.repeat(3), StandardCharsets.US_ASCII));
+    assertThat(channel.outboundMessages()).as("one head and body").hasSize(2);
+
+    channel.runPendingTasks();
+    assertThat(channel.outboundMessages()).hasSize(6);
+    channel.finishAndReleaseAll();
   }
 
   /** The client's buffers are full: nothing is ever written. */

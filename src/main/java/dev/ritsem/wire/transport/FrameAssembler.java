@@ -61,6 +61,12 @@ public final class FrameAssembler {
   /** The least by which a buffer grows while memory is short. */
   private static final int SHORT_STEP_BYTES_MIN = 8_192;
 
+  /**
+   * The old buffer is not charged while it is copied, so that of such a frame grows to a quarter of
+   * its length, and then at once to all of it.
+   */
+  private static final int HUGE_FRAME_BYTES = 16 << 20;
+
   private static final int READ_BYTES_MIN = 2_048;
   private static final int READ_BYTES_MAX = 32_768;
 
@@ -271,12 +277,7 @@ public final class FrameAssembler {
     if (frame.isWritable()) {
       return frame;
     }
-    // A connection that was not reading when memory became short gets here once more.
-    long more =
-        memory.isShort()
-            ? Math.max(SHORT_STEP_BYTES_MIN, frame.capacity() / 4)
-            : 3L * frame.capacity();
-    int capacity = (int) Math.min(partialLength, frame.capacity() + more);
+    int capacity = capacityAfter(frame.capacity());
     int taken = DirectPool.bytesTaken(capacity) - DirectPool.bytesTaken(frame.capacity());
     checkRoom(taken);
     memory.reserveIncomplete(taken);
@@ -285,6 +286,18 @@ public final class FrameAssembler {
     frame.release();
     partial = larger;
     return larger;
+  }
+
+  private int capacityAfter(int capacity) {
+    // A connection that was not reading when memory became short gets here once more.
+    long next =
+        capacity
+            + (memory.isShort() ? Math.max(SHORT_STEP_BYTES_MIN, capacity / 4) : 3L * capacity);
+    if (partialLength < HUGE_FRAME_BYTES) {
+      return (int) Math.min(partialLength, next);
+    }
+    int quarter = partialLength / 4;
+    return capacity < quarter ? (int) Math.min(quarter, next) : partialLength;
   }
 
   private void checkRoom(int more) {

@@ -80,6 +80,20 @@ class FrameConnectionTest {
     }
   }
 
+  /** The old buffer and the new one exist together while the bytes are copied. */
+  @Test
+  void aHugeFrameIsCopiedOnlyUpToAQuarter() {
+    RequestMemory requests = new RequestMemory(126 << 20);
+    EmbeddedChannel channel = accepted(requests, new SharedBudget<>(Long.MAX_VALUE));
+
+    channel.writeInbound(Unpooled.buffer().writeInt(20 << 20).writeZero(5 << 20));
+    assertThat(requests.reservedBytes()).isEqualTo(5 << 20);
+
+    channel.writeInbound(Unpooled.buffer().writeZero(1));
+    assertThat(requests.reservedBytes()).isEqualTo(20 << 20);
+    channel.finishAndReleaseAll();
+  }
+
   @Test
   void aClosedConnectionDoesNotWaitForMemory() {
     RequestMemory requests = new RequestMemory(100);

@@ -264,7 +264,7 @@ public final class HttpServer {
     connections.add(channel);
     ChannelPipeline pipeline = channel.pipeline();
     if (login.encrypts()) {
-      pipeline.addLast(new TlsOrRedirect(login, rounds, faults));
+      pipeline.addLast(new TlsOrRedirect(login, rounds, served.bodies(), faults));
     }
     HttpDecoding.addTo(pipeline);
     pipeline

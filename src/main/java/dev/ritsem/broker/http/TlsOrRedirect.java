@@ -1,8 +1,10 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.TlsTurns;
 import dev.ritsem.wire.transport.BoundedLog;
+import dev.ritsem.wire.transport.HandshakeCharge;
 import dev.ritsem.wire.transport.KeyUpdateLimit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -23,11 +25,16 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
   /** The first byte of a TLS handshake. */
   private static final byte HANDSHAKE_RECORD = 0x16;
 
+  /** One account for all handshakes, because a client can have many addresses. */
+  private static final String HANDSHAKES = "(HTTPS handshakes)";
+
   private final HttpLogin login;
   private final LongRounds rounds;
+  private final SharedBudget<String> memory;
   private final BoundedLog log;
 
-  TlsOrRedirect(HttpLogin login, LongRounds rounds, BoundedLog log) {
+  TlsOrRedirect(HttpLogin login, LongRounds rounds, SharedBudget<String> memory, BoundedLog log) {
+    this.memory = memory;
     this.login = login;
     this.rounds = rounds;
     this.log = log;
@@ -42,6 +49,7 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
       Channel channel = context.channel();
       TlsTurns turns = new TlsTurns(rounds, () -> Optional.of(OpenConnections.ownerOf(channel)));
       context.pipeline().addAfter(context.name(), "tls", tls).addBefore("tls", null, turns);
+      HandshakeCharge.addBefore(tls, context.pipeline(), () -> false, claimFor(channel)::add);
       KeyUpdateLimit.addAround(
           tls,
           context.pipeline(),
@@ -49,6 +57,18 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
               log.info("Closing the connection from %s on HTTPS: %s".formatted(client, reason)));
     }
     context.pipeline().remove(this);
+  }
+
+  private SharedBudget<String>.Claim claimFor(Channel channel) {
+    SharedBudget<String>.Claim claim =
+        memory.claim(
+            HANDSHAKES,
+            0,
+            () -> {
+              var unused = channel.close();
+            });
+    channel.closeFuture().addListener(closed -> claim.release());
+    return claim;
   }
 
   /** Without cipher suites, another handshake fails. BoringSSL and TLS 1.3 never renegotiate. */

@@ -21,6 +21,7 @@ final class HandshakeTasks extends ChannelOutboundHandlerAdapter implements Exec
   private final ClientNetwork client;
   private final FairExecutor blocking;
   private int unfinished;
+  private Runnable afterEach = () -> {};
 
   /** Of the latest task. Those before it have begun. */
   private FairExecutor.@Nullable Place place;
@@ -47,8 +48,18 @@ final class HandshakeTasks extends ChannelOutboundHandlerAdapter implements Exec
     channel.config().setAutoRead(false);
   }
 
+  /** Sets what runs on the event loop after each task. */
+  void afterEach(Runnable listener) {
+    afterEach = listener;
+  }
+
+  boolean areUnfinished() {
+    return unfinished > 0;
+  }
+
   private void finished() {
     unfinished--;
+    afterEach.run();
     channel.read();
   }
 

@@ -306,9 +306,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     return account;
   }
 
-  /** The TLS session keeps the client's certificates as long as the connection lasts. */
-  void holdCertificates(long bytes) {
-    boolean unused = memory.objects(bytes);
+  /** What the client has sent in its TLS handshake takes more, or less if it is negative. */
+  void holdForTls(long more) {
+    boolean unused = memory.objects(more);
   }
 
   /** A pending request holds more objects. */

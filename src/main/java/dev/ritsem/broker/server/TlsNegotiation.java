@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.security.ListenerSecurity;
+import dev.ritsem.wire.transport.HandshakeCharge;
 import dev.ritsem.wire.transport.KeyUpdateLimit;
 import dev.ritsem.wire.transport.OpenSslEngineFactory;
 import dev.ritsem.wire.transport.SliceChunks;
@@ -13,11 +14,8 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateEncodingException;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -83,6 +81,10 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
         .pipeline()
         .addFirst(tasks, connection.newTlsTurns(), tls)
         .addAfter(context.name(), null, new SliceChunks());
+    tasks.afterEach(
+        HandshakeCharge.addBefore(
+                tls, context.pipeline(), tasks::areUnfinished, connection::holdForTls)
+            ::update);
     KeyUpdateLimit.addAround(tls, context.pipeline(), connection::closeFaulty);
     context.pipeline().fireChannelRead(message);
   }
@@ -105,7 +107,6 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
         established = true;
         context.pipeline().remove(HandshakeTasks.class);
         SSLSession session = context.pipeline().get(SslHandler.class).engine().getSession();
-        connection.holdCertificates(certificateBytes(session));
         if (!security.authenticates()) {
           authenticate(context, session);
         } else {
@@ -117,19 +118,6 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
       }
     }
     context.fireUserEventTriggered(event);
-  }
-
-  /** A client may send any others behind the certificate that is checked. */
-  private static long certificateBytes(SSLSession session) {
-    long bytes = 0;
-    try {
-      for (Certificate certificate : session.getPeerCertificates()) {
-        bytes += certificate.getEncoded().length;
-      }
-    } catch (SSLPeerUnverifiedException | CertificateEncodingException e) {
-      // It has sent none: those that were received have an encoding.
-    }
-    return bytes;
   }
 
   // A principal builder of the operator's may throw anything, and must not let a client in by it.

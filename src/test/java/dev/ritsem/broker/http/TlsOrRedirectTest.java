@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.node.internal.NodeSettings;
@@ -35,6 +36,38 @@ class TlsOrRedirectTest {
   private final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
   private final ManualClock clock = new ManualClock(0);
   private final LongRounds rounds = new LongRounds(clock);
+  private final SharedBudget<String> memory = new SharedBudget<>(1 << 20);
+
+  @Test
+  void aHugeHelloIsChargedUntilTheConnectionEnds(@TempDir Path directory) throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+
+    server.writeInbound(Unpooled.wrappedBuffer(certificate.hello(5_000)));
+    assertThat(memory.used()).isGreaterThan(300_000);
+
+    server.finishAndReleaseAll();
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void certificatesAreChargedByTheirNames(@TempDir Path directory) throws Exception {
+    TestCertificate certificate =
+        TestCertificate.make(directory, "CN=node", "dns:a,".repeat(5_000) + "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+    SSLEngine engine = certificate.keysAndTrust(certificate).createSSLEngine();
+    engine.setUseClientMode(true);
+    EmbeddedChannel client = new EmbeddedChannel(new SslHandler(engine));
+    for (int i = 0; i < 3; i++) {
+      deliver(client, server);
+      deliver(server, client);
+    }
+
+    assertThat(server.pipeline().get(SslHandler.class).handshakeFuture().isSuccess()).isTrue();
+    assertThat(memory.used()).isBetween(450_000L, 550_000L);
+    client.finishAndReleaseAll();
+    server.finishAndReleaseAll();
+  }
 
   @Test
   void slowReadsCountForAllClientsBeforeALogin(@TempDir Path directory) throws Exception {
@@ -109,14 +142,25 @@ class TlsOrRedirectTest {
     Settings settings =
         NodeSettings.of(
             Map.of(
-                "listeners", "SASL_SSL://localhost:0",
-                "sasl.enabled.mechanisms", "SCRAM-SHA-256",
-                "ssl.provider", "SunJSSE",
-                "ssl.keystore.type", "PEM",
-                "ssl.keystore.location", certificate.pemFile().toString()));
+                "listeners",
+                "SASL_SSL://localhost:0",
+                "sasl.enabled.mechanisms",
+                "SCRAM-SHA-256",
+                "ssl.provider",
+                "SunJSSE",
+                "listener.name.sasl_ssl.ssl.client.auth",
+                "requested",
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.certificates",
+                certificate.certificateText(),
+                "ssl.keystore.type",
+                "PEM",
+                "ssl.keystore.location",
+                certificate.pemFile().toString()));
     HttpLogin login = HttpLogin.of(settings, (user, mechanism) -> null, clock);
     BoundedLog log = new BoundedLog(new SubstituteLogger("http", logged, false), clock);
-    return new EmbeddedChannel(new TlsOrRedirect(login, rounds, log)) {
+    return new EmbeddedChannel(new TlsOrRedirect(login, rounds, memory, log)) {
       @Override
       protected SocketAddress remoteAddress0() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);

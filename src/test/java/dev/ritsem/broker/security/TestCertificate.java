@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,12 +14,16 @@ import java.security.Key;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -200,6 +205,18 @@ public final class TestCertificate {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, trustManagers(), null);
     return context;
+  }
+
+  /** The first TLS record of such a client, with two bytes for each application protocol. */
+  public byte[] hello(int protocols) throws GeneralSecurityException, IOException {
+    SSLEngine client = trusted().createSSLEngine();
+    client.setUseClientMode(true);
+    SSLParameters parameters = client.getSSLParameters();
+    parameters.setApplicationProtocols(Collections.nCopies(protocols, "a").toArray(String[]::new));
+    client.setSSLParameters(parameters);
+    ByteBuffer record = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+    client.wrap(ByteBuffer.allocate(0), record);
+    return Arrays.copyOf(record.array(), record.position());
   }
 
   private TrustManager[] trustManagers() throws GeneralSecurityException, IOException {

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server;
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
@@ -19,6 +20,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +56,9 @@ class TlsMemoryTest {
   /** Ten connections fit, unless they have large certificates. */
   private static final int MEMORY_BYTES = 300_000;
 
+  /** One handshake with a large certificate fits, or two with a huge hello. */
+  private static final int BEFORE_LOGIN_BYTES = 1_300_000;
+
   @TempDir private static Path directory;
   private static TestCertificate usual;
   private static TestCertificate large;
@@ -61,6 +66,7 @@ class TlsMemoryTest {
 
   private final EventLoops loops = EventLoops.of(1);
   private final List<SSLSocket> clients = new ArrayList<>();
+  private final List<Socket> unencrypted = new ArrayList<>();
   private @Nullable SocketServer started;
 
   @BeforeAll
@@ -85,6 +91,9 @@ class TlsMemoryTest {
     for (SSLSocket client : clients) {
       client.close();
     }
+    for (Socket client : unencrypted) {
+      client.close();
+    }
   }
 
   @ParameterizedTest
@@ -100,11 +109,30 @@ class TlsMemoryTest {
     }
     await("all have gone", () -> server().connectionCount() == 0);
 
-    for (int i = 0; i < 10; i++) {
-      connect(large).startHandshake();
+    for (int i = 0; i < 10 && server().counters().connectionsClosedFaulty() == 0; i++) {
+      SSLSocket client = connect(large);
+      // The handshake fails if its own connection is the one that is closed.
+      var unused = catchIOException(() -> ask(client));
     }
 
     await("some are closed", () -> server().counters().connectionsClosedFaulty() > 0);
+  }
+
+  @Test
+  void aHugeHelloIsChargedWhileTheHandshakeIsUnfinished() throws Exception {
+    start("SSL", JDK_ENGINE);
+
+    try (Socket ordinary = new Socket(InetAddress.getLoopbackAddress(), server().port("TLS"))) {
+      ordinary.getOutputStream().write(usual.hello(1));
+      for (int i = 0; i < 4; i++) {
+        Socket huge = new Socket(InetAddress.getLoopbackAddress(), server().port("TLS"));
+        unencrypted.add(huge);
+        huge.getOutputStream().write(usual.hello(7_000));
+      }
+
+      await("two are closed", () -> server().counters().connectionsClosedFaulty() == 2);
+      assertThat(ordinary.getInputStream().read()).as("the node's hello").isPositive();
+    }
   }
 
   @Test
@@ -204,7 +232,7 @@ class TlsMemoryTest {
     given.put(
         "ssl.truststore.certificates",
         usual.certificateText() + large.certificateText() + tooLarge.certificateText());
-    given.put("queued.max.request.bytes", String.valueOf(8 * MEMORY_BYTES));
+    given.put("queued.max.request.bytes", String.valueOf(8 * BEFORE_LOGIN_BYTES));
     Settings settings = NodeSettings.of(given);
     started =
         new SocketServer(

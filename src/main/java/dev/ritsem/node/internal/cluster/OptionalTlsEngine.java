@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.cluster;
 
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -33,13 +34,18 @@ final class OptionalTlsEngine extends SSLEngine {
   /** Observes the failures that are thrown to Akka. */
   private final Consumer<SSLException> onFailure;
 
+  /** Gets the number of bytes that TLS has taken from the other side, each time. */
+  private final IntConsumer onReceived;
+
   /** Also read by the thread that closes unfinished handshakes. */
   private volatile Mode mode;
 
   private boolean inboundDone;
   private boolean outboundDone;
 
-  private OptionalTlsEngine(SSLEngine tls, Mode mode, Consumer<SSLException> onFailure) {
+  private OptionalTlsEngine(
+      SSLEngine tls, Mode mode, Consumer<SSLException> onFailure, IntConsumer onReceived) {
+    this.onReceived = onReceived;
     this.tls = tls;
     this.onFailure = onFailure;
     this.mode = mode;
@@ -47,17 +53,22 @@ final class OptionalTlsEngine extends SSLEngine {
 
   /** For a connection to a node that may not have TLS yet. */
   static SSLEngine withoutTls(SSLEngine client) {
-    return new OptionalTlsEngine(client, Mode.OPENING, failure -> {});
+    return new OptionalTlsEngine(client, Mode.OPENING, failure -> {}, bytes -> {});
   }
 
   /** For a connection to a node with TLS. Akka retries it without telling us why it failed. */
   static SSLEngine withTls(SSLEngine client, Consumer<SSLException> onFailure) {
-    return new OptionalTlsEngine(client, Mode.TLS, onFailure);
+    return new OptionalTlsEngine(client, Mode.TLS, onFailure, bytes -> {});
   }
 
-  /** For an accepted connection; its first byte decides. */
-  static SSLEngine asTheClientBegins(SSLEngine server) {
-    return new OptionalTlsEngine(server, Mode.UNDECIDED, failure -> {});
+  /**
+   * For an accepted connection.
+   *
+   * @param acceptsPlaintext whether its first byte decides
+   */
+  static SSLEngine accepting(SSLEngine server, boolean acceptsPlaintext, IntConsumer onReceived) {
+    return new OptionalTlsEngine(
+        server, acceptsPlaintext ? Mode.UNDECIDED : Mode.TLS, failure -> {}, onReceived);
   }
 
   private boolean isPlaintext() {
@@ -96,7 +107,9 @@ final class OptionalTlsEngine extends SSLEngine {
     }
     if (!isPlaintext()) {
       try {
-        return tls.unwrap(from, to, offset, length);
+        SSLEngineResult result = tls.unwrap(from, to, offset, length);
+        onReceived.accept(result.bytesConsumed());
+        return result;
       } catch (SSLException e) {
         onFailure.accept(e);
         throw e;

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -228,12 +229,8 @@ public final class RemotingTls implements SSLEngineProvider {
 
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    SSLEngine engine = accepting.engine(hostname, port);
-    SSLEngine accepted = acceptsPlaintext ? OptionalTlsEngine.asTheClientBegins(engine) : engine;
-    if (handshakes != null) {
-      handshakes.begin(accepted);
-    }
-    return accepted;
+    return Objects.requireNonNull(handshakes)
+        .begin(accepting.engine(hostname, port), acceptsPlaintext);
   }
 
   @Override

@@ -8,9 +8,11 @@ import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.akkainternal.RemotingInternals;
 import dev.ritsem.wire.transport.BoundedLog;
+import dev.ritsem.wire.transport.HandshakeSize;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import org.slf4j.LoggerFactory;
@@ -21,24 +23,17 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class UnfinishedHandshakes {
-  /**
-   * Each of them takes more than 100 KB. Far more than the nodes of a cluster that connect at once.
-   */
+  /** Far more than the nodes of a cluster that connect at once. */
   static final int CONNECTIONS_MAX = 100;
+
+  /** About what an ordinary one takes. */
+  private static final int PLACE_BYTES = 131_072;
 
   private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
 
   private final ActorSystem system;
   private final BoundedLog log;
   private final SharedBudget<String> places = new SharedBudget<>(CONNECTIONS_MAX);
-  private final Map<SSLEngine, Handshake> byEngine = new ConcurrentHashMap<>();
-
-  private record Handshake(SharedBudget<String>.Claim place, Cancellable limit) {
-    void end() {
-      place.release();
-      limit.cancel();
-    }
-  }
 
   UnfinishedHandshakes(ActorSystem system, Clock clock) {
     this.system = system;
@@ -48,36 +43,63 @@ final class UnfinishedHandshakes {
   /**
    * A connection has been accepted. Called while Akka creates the actor that encrypts it: only
    * there it shows which connection an engine belongs to.
+   *
+   * @return the engine that Akka is to use
    */
-  void begin(SSLEngine engine) {
-    ActorRef connection = RemotingInternals.actorUnderConstruction();
-    Cancellable limit =
-        system
-            .scheduler()
-            .scheduleOnce(
-                HANDSHAKE_LIMIT,
-                () -> close(engine, connection, "the handshake timed out"),
-                system.dispatcher());
-    byEngine.put(
-        engine,
-        new Handshake(
-            places.claim(
-                "unauthenticated",
-                1,
-                () -> close(engine, connection, "too many handshakes are pending")),
-            limit));
+  SSLEngine begin(SSLEngine server, boolean acceptsPlaintext) {
+    Handshake handshake = new Handshake(server, acceptsPlaintext);
+    handshake.takePlace();
+    return handshake.engine;
   }
 
-  /** Takes back the place, and closes the connection unless the other side is known by now. */
-  private void close(SSLEngine engine, ActorRef connection, String reason) {
-    Handshake handshake = byEngine.remove(engine);
-    if (handshake != null) {
-      handshake.end();
+  private final class Handshake {
+    private final ActorRef connection = RemotingInternals.actorUnderConstruction();
+    private final Queue<SharedBudget<String>.Claim> taken = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private final SSLEngine engine;
+    private final Cancellable limit;
+
+    /** Used by the connection's actor. */
+    private long receivedBytes;
+
+    Handshake(SSLEngine server, boolean acceptsPlaintext) {
+      this.engine = OptionalTlsEngine.accepting(server, acceptsPlaintext, this::received);
+      this.limit =
+          system
+              .scheduler()
+              .scheduleOnce(
+                  HANDSHAKE_LIMIT, () -> end("the handshake timed out"), system.dispatcher());
     }
-    if (isUnfinished(engine)) {
-      log.info(
-          "Closing a connection to the inter-node port: no certificate received, and " + reason);
-      connection.tell(PoisonPill.getInstance(), ActorRef.noSender());
+
+    /** A large one takes more places. All have one size, so that the oldest handshakes go first. */
+    private void received(int bytes) {
+      receivedBytes += bytes;
+      while (!hasEnded.get()
+          && taken.size() <= HandshakeSize.unfinished(receivedBytes) / PLACE_BYTES
+          && isUnfinished(engine)) {
+        takePlace();
+      }
+    }
+
+    void takePlace() {
+      taken.add(places.claim("unauthenticated", 1, () -> end("too many handshakes are pending")));
+      if (hasEnded.get()) {
+        taken.forEach(SharedBudget.Claim::release);
+      }
+    }
+
+    /** Gives the places back, and closes the connection unless the other side is known by now. */
+    private void end(String reason) {
+      if (hasEnded.getAndSet(true)) {
+        return;
+      }
+      taken.forEach(SharedBudget.Claim::release);
+      limit.cancel();
+      if (isUnfinished(engine)) {
+        log.info(
+            "Closing a connection to the inter-node port: no certificate received, and " + reason);
+        connection.tell(PoisonPill.getInstance(), ActorRef.noSender());
+      }
     }
   }
 

@@ -21,7 +21,8 @@ class OptionalTlsEngineTest {
   @Test
   void aNodeWithoutTlsIsUnderstood() throws Exception {
     SSLEngine client = OptionalTlsEngine.withoutTls(tls(true));
-    SSLEngine server = OptionalTlsEngine.asTheClientBegins(tls(false));
+    SSLEngine server =
+        OptionalTlsEngine.accepting(tls(false), /* acceptsPlaintext= */ true, bytes -> {});
     client.beginHandshake();
     server.beginHandshake();
 
@@ -43,7 +44,8 @@ class OptionalTlsEngineTest {
   @Test
   void aNodeWithTlsGetsAHandshake() throws Exception {
     SSLEngine client = tls(true);
-    SSLEngine server = OptionalTlsEngine.asTheClientBegins(tls(false));
+    SSLEngine server =
+        OptionalTlsEngine.accepting(tls(false), /* acceptsPlaintext= */ true, bytes -> {});
     client.beginHandshake();
     server.beginHandshake();
     client.wrap(text(""), sent);

@@ -119,6 +119,33 @@ class RemotingTlsTest {
   }
 
   @Test
+  void aHugeHelloTakesThePlacesOfOtherHandshakes() throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "ip:127.0.0.1");
+    int port = FreePorts.next();
+    EventLoops loops = EventLoops.ofClients(1);
+    ActorSystem<Void> node = start(1, port, port, certificate, loops);
+    List<SocketChannel> clients = new ArrayList<>();
+    try (CapturedLog log = new CapturedLog(UnfinishedHandshakes.class.getName())) {
+      byte[] hello = certificate.hello(5_000);
+      for (int i = 0; i < UnfinishedHandshakes.CONNECTIONS_MAX / 2; i++) {
+        clients.add(
+            SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+        clients.get(i).write(ByteBuffer.wrap(hello));
+      }
+
+      await("one is closed", () -> !log.lines().isEmpty());
+      assertThat(log.lines().get(0)).contains("too many handshakes");
+    } finally {
+      for (SocketChannel client : clients) {
+        client.close();
+      }
+      node.terminate();
+      node.getWhenTerminated().toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      loops.close(LIMIT).toCompletableFuture().get();
+    }
+  }
+
+  @Test
   void aCertificateForAnotherHostIsReported() throws Exception {
     TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:a.example");
     int port = FreePorts.next();

@@ -1,0 +1,102 @@
+package dev.ritsem.wire.transport;
+
+import java.nio.ByteBuffer;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the heap that a client's side of a TLS handshake takes beyond that of an ordinary one.
+ * The JDK makes an object of each entry of a list in the hello, and several of each name in a
+ * certificate, so 30 KB can become 1 MB.
+ */
+public final class HandshakeSize {
+  private static final int ORDINARY_BYTES = 1_024;
+
+  /** A hello and a chain of certificates, at the JDK's limit for a message. */
+  private static final int RECEIVED_BYTES_MAX = 2 * 32_768;
+
+  /** The heap that one received byte can become. */
+  private static final int EXPANSION = 36;
+
+  /** Those of two certificates. */
+  private static final int ORDINARY_ELEMENTS = 250;
+
+  private static final int ELEMENT_BYTES = 100;
+
+  // DER (X.690, section 8.1).
+  private static final int HEADER_BYTES = 2;
+  private static final int CONSTRUCTED = 0x20;
+  private static final int OCTET_STRING = 0x04;
+  private static final int HIGH_TAG_NUMBER = 0x1f;
+  private static final int LONG_LENGTH = 0x80;
+
+  private HandshakeSize() {}
+
+  /** During the handshake, nothing is known about the bytes that the client has sent. */
+  public static long unfinished(long receivedBytes) {
+    return EXPANSION * Math.max(0, Math.min(receivedBytes, RECEIVED_BYTES_MAX) - ORDINARY_BYTES);
+  }
+
+  /**
+   * The session keeps parts of the hello, and all certificates: a client may send any others behind
+   * the one that is checked.
+   */
+  public static long finished(long receivedBytes, SSLSession session) {
+    long elements = 0;
+    try {
+      for (Certificate certificate : session.getPeerCertificates()) {
+        elements += elementsOf(certificate.getEncoded());
+      }
+    } catch (SSLPeerUnverifiedException | CertificateEncodingException e) {
+      // It has sent none: those that were received have an encoding.
+    }
+    return Math.min(receivedBytes, RECEIVED_BYTES_MAX)
+        + ELEMENT_BYTES * Math.max(0, elements - ORDINARY_ELEMENTS);
+  }
+
+  /** Counts those in extensions too. Bytes that are not plain DER count as the smallest ones. */
+  static int elementsOf(byte[] encoded) {
+    int elements = 0;
+    Queue<ByteBuffer> lists = new ArrayDeque<>(List.of(ByteBuffer.wrap(encoded)));
+    while (!lists.isEmpty()) {
+      ByteBuffer list = lists.remove();
+      while (list.remaining() >= HEADER_BYTES) {
+        int tag = list.get();
+        ByteBuffer content = (tag & HIGH_TAG_NUMBER) == HIGH_TAG_NUMBER ? null : content(list);
+        elements++;
+        if (content == null) {
+          elements += list.remaining() / HEADER_BYTES;
+          break;
+        }
+        if ((tag & CONSTRUCTED) != 0 || tag == OCTET_STRING) {
+          lists.add(content);
+        }
+      }
+    }
+    return elements;
+  }
+
+  /** Reads a length and that many bytes; null if there is no such thing. */
+  private static @Nullable ByteBuffer content(ByteBuffer list) {
+    int length = Byte.toUnsignedInt(list.get());
+    if (length == LONG_LENGTH + Byte.BYTES && list.remaining() >= Byte.BYTES) {
+      length = Byte.toUnsignedInt(list.get());
+    } else if (length == LONG_LENGTH + Short.BYTES && list.remaining() >= Short.BYTES) {
+      length = Short.toUnsignedInt(list.getShort());
+    } else if (length >= LONG_LENGTH) {
+      return null;
+    }
+    if (length > list.remaining()) {
+      return null;
+    }
+    ByteBuffer content = list.slice(list.position(), length);
+    list.position(list.position() + length);
+    return content;
+  }
+}

@@ -1,0 +1,26 @@
+package dev.ritsem.wire.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HexFormat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HandshakeSizeTest {
+  @ParameterizedTest
+  @CsvSource({
+    "a name, 8206616263646566, 1",
+    "a list of two, 3006820161820162, 3",
+    "a list in an extension, 04083006820161820162, 4",
+    "long lengths, 30820004 308101 00, 2",
+    "an indefinite length, 3080 8200 8200 0000, 4",
+    "a length beyond the end, 0320 8200 8200, 3",
+    "a cut length, 3082 01, 1",
+    "a tag of two bytes, 1f04 8200 8200, 3"
+  })
+  void noEncodingHidesElements(String what, String hex, int elements) {
+    byte[] encoded = HexFormat.of().parseHex(hex.replace(" ", ""));
+
+    assertThat(HandshakeSize.elementsOf(encoded)).as(what).isEqualTo(elements);
+  }
+}

@@ -13,7 +13,9 @@ import dev.ritsem.broker.server.SocketServerSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -56,19 +58,28 @@ public final class HttpLogin implements AutoCloseable {
   /** The principals of the logins that were checked lately. */
   private final LruCache<Attempt, Checked> checked = new LruCache<>(REMEMBERED_MAX);
 
-  /** A principal builder may use the address and the certificates as well as the user name. */
-  private record Attempt(String headerDigest, InetAddress client, List<Certificate> certificates) {
+  /**
+   * A principal builder may use the address and the certificates as well as the user name.
+   *
+   * @param digest of the header and the certificates: passwords do not stay in memory, and a parsed
+   *     chain can take over 1 MB
+   */
+  private record Attempt(String digest, InetAddress client) {
     static Attempt of(String authorization, @Nullable SSLSession session, InetAddress client) {
-      return new Attempt(digest(authorization), client, certificatesOf(session));
-    }
-
-    private static List<Certificate> certificatesOf(@Nullable SSLSession session) {
+      MessageDigest digest = Sha256.newDigest();
+      digest.update(Sha256.of(authorization));
       try {
-        return session == null ? List.of() : List.of(session.getPeerCertificates());
+        if (session != null) {
+          for (Certificate certificate : session.getPeerCertificates()) {
+            digest.update(Sha256.of(certificate.getEncoded()));
+          }
+        }
       } catch (SSLPeerUnverifiedException e) {
         // The client has no certificate.
-        return List.of();
+      } catch (CertificateEncodingException e) {
+        throw new IllegalStateException("a received certificate has no encoding", e);
       }
+      return new Attempt(HexFormat.of().formatHex(digest.digest()), client);
     }
   }
 
@@ -248,11 +259,6 @@ public final class HttpLogin implements AutoCloseable {
     principal.ifPresentOrElse(
         user -> checked.put(key, new Checked(user, clock.nanoTime())), () -> checked.remove(key));
     return principal;
-  }
-
-  /** Passwords do not stay in memory. */
-  private static String digest(String authorization) {
-    return HexFormat.of().formatHex(Sha256.of(authorization));
   }
 
   private record Credentials(String user, String password) {}

@@ -10,6 +10,8 @@ import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -19,7 +21,9 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -216,6 +220,62 @@ class HttpLoginTest {
           .map(principal -> principal.orElseThrow().toString())
           .containsExactly("Tls:10.0.0.1", "Tls:10.0.0.2");
     }
+  }
+
+  /** A parsed chain can take over 1 MB. */
+  @Test
+  void aRememberedLoginKeepsNoCertificates() throws Exception {
+    Settings settings =
+        NodeSettings.of(
+            Map.of(
+                "listeners", "SASL_PLAINTEXT://localhost:0",
+                "sasl.enabled.mechanisms", "SCRAM-SHA-256"));
+    String header =
+        "Basic "
+            + Base64.getEncoder().encodeToString("sam:ß secret".getBytes(StandardCharsets.UTF_8));
+    InetAddress address = InetAddress.getLoopbackAddress();
+    List<WeakReference<Certificate>> shown = new ArrayList<>();
+
+    try (HttpLogin login = HttpLogin.of(settings, (user, mechanism) -> credential, clock)) {
+      assertThat(login.principal(header, sessionWith("one", shown), address)).isPresent();
+      System.gc();
+
+      assertThat(shown).isNotEmpty().allMatch(one -> one.refersTo(null));
+      assertThat(login.remembers(header, sessionWith("one", shown), address)).isTrue();
+      assertThat(login.remembers(header, sessionWith("other", shown), address)).isFalse();
+    }
+  }
+
+  private static SSLSession sessionWith(String encoding, List<WeakReference<Certificate>> shown) {
+    Certificate peer =
+        new Certificate("X.509") {
+          @Override
+          public byte[] getEncoded() {
+            return encoding.getBytes(StandardCharsets.UTF_8);
+          }
+
+          @Override
+          public void verify(PublicKey key) {}
+
+          @Override
+          public void verify(PublicKey key, String provider) {}
+
+          @Override
+          public PublicKey getPublicKey() {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public String toString() {
+            return encoding;
+          }
+        };
+    shown.add(new WeakReference<>(peer));
+    return (SSLSession)
+        Proxy.newProxyInstance(
+            HttpLoginTest.class.getClassLoader(),
+            new Class<?>[] {SSLSession.class},
+            (session, method, arguments) -> new Certificate[] {peer});
   }
 
   /** So unauthenticated clients cannot fill the memory with bodies. */

@@ -7,12 +7,16 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import javax.net.ssl.SSLSession;
 
 /**
  * Charges a connection with its {@link HandshakeSize}. Stands between the socket and TLS until the
  * handshake has succeeded. Used on the connection's event loop.
  */
 public final class HandshakeCharge extends ChannelInboundHandlerAdapter {
+  /** A short hello resumes a session, and keeps all of it in memory before it is charged. */
+  private static final int RESUMABLE_BYTES_MAX = 16_384;
+
   private final SslHandler tls;
   private final BooleanSupplier hasTasks;
   private final LongConsumer memory;
@@ -41,8 +45,7 @@ public final class HandshakeCharge extends ChannelInboundHandlerAdapter {
             handshake -> {
               if (handshake.isSuccess()) {
                 pipeline.remove(charge);
-                charge.resize(
-                    HandshakeSize.finished(charge.receivedBytes, tls.engine().getSession()));
+                charge.finish();
               }
             });
     return charge;
@@ -62,6 +65,15 @@ public final class HandshakeCharge extends ChannelInboundHandlerAdapter {
     if (!tls.handshakeFuture().isDone()) {
       resize(HandshakeSize.unfinished(receivedBytes));
     }
+  }
+
+  private void finish() {
+    SSLSession session = tls.engine().getSession();
+    long bytes = HandshakeSize.finished(receivedBytes, session);
+    if (bytes > RESUMABLE_BYTES_MAX) {
+      session.invalidate();
+    }
+    resize(bytes);
   }
 
   private void resize(long bytes) {

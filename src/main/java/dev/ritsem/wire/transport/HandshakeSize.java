@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Estimates the heap that a client's side of a TLS handshake takes beyond that of an ordinary one.
  * The JDK makes an object of each entry of a list in the hello, and several of each name in a
- * certificate, so 30 KB can become 1 MB.
+ * certificate, so 30 KB can become 1.7 MB.
  */
 public final class HandshakeSize {
   private static final int ORDINARY_BYTES = 1_024;
@@ -24,15 +24,24 @@ public final class HandshakeSize {
   /** The heap that one received byte can become. */
   private static final int EXPANSION = 36;
 
+  /** A certificate full of short URIs takes 57. Honest handshakes rarely get beyond these bytes. */
+  private static final int LARGE_BYTES = 8_192;
+
+  private static final int FURTHER_EXPANSION = 28;
+
   /** Those of two certificates. */
   private static final int ORDINARY_ELEMENTS = 250;
 
   private static final int ELEMENT_BYTES = 100;
 
+  /** The JDK keeps a text for each part of a URI. */
+  private static final int ELEMENTS_OF_URI = 4;
+
   // DER (X.690, section 8.1).
   private static final int HEADER_BYTES = 2;
   private static final int CONSTRUCTED = 0x20;
   private static final int OCTET_STRING = 0x04;
+  private static final byte URI_NAME = (byte) 0x86;
   private static final int HIGH_TAG_NUMBER = 0x1f;
   private static final int LONG_LENGTH = 0x80;
 
@@ -40,7 +49,9 @@ public final class HandshakeSize {
 
   /** During the handshake, nothing is known about the bytes that the client has sent. */
   public static long unfinished(long receivedBytes) {
-    return EXPANSION * Math.max(0, Math.min(receivedBytes, RECEIVED_BYTES_MAX) - ORDINARY_BYTES);
+    long bytes = Math.min(receivedBytes, RECEIVED_BYTES_MAX);
+    return EXPANSION * Math.max(0, bytes - ORDINARY_BYTES)
+        + FURTHER_EXPANSION * Math.max(0, bytes - LARGE_BYTES);
   }
 
   /**
@@ -69,7 +80,7 @@ public final class HandshakeSize {
       while (list.remaining() >= HEADER_BYTES) {
         int tag = list.get();
         ByteBuffer content = (tag & HIGH_TAG_NUMBER) == HIGH_TAG_NUMBER ? null : content(list);
-        elements++;
+        elements += tag == URI_NAME ? ELEMENTS_OF_URI : 1;
         if (content == null) {
           elements += list.remaining() / HEADER_BYTES;
           break;

@@ -65,6 +65,7 @@ class TlsOrRedirectTest {
 
     assertThat(server.pipeline().get(SslHandler.class).handshakeFuture().isSuccess()).isTrue();
     assertThat(memory.used()).isBetween(450_000L, 550_000L);
+    assertThat(isResumable(server)).isFalse();
     client.finishAndReleaseAll();
     server.finishAndReleaseAll();
   }
@@ -92,6 +93,7 @@ class TlsOrRedirectTest {
     }
 
     assertThat(rounds.culprits().contain(LongRounds.BEFORE_LOGIN)).isTrue();
+    assertThat(isResumable(server)).isTrue();
     client.finishAndReleaseAll();
     server.finishAndReleaseAll();
   }
@@ -166,6 +168,10 @@ class TlsOrRedirectTest {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
       }
     };
+  }
+
+  private static boolean isResumable(EmbeddedChannel server) {
+    return server.pipeline().get(SslHandler.class).engine().getSession().isValid();
   }
 
   private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {

@@ -57,7 +57,7 @@ class TlsMemoryTest {
   private static final int MEMORY_BYTES = 300_000;
 
   /** One handshake with a large certificate fits, or two with a huge hello. */
-  private static final int BEFORE_LOGIN_BYTES = 1_300_000;
+  private static final int BEFORE_LOGIN_BYTES = 1_850_000;
 
   @TempDir private static Path directory;
   private static TestCertificate usual;

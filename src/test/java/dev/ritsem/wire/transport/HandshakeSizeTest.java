@@ -3,13 +3,21 @@ package dev.ritsem.wire.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HandshakeSizeTest {
+  /** Measured: 6,000 names "a:b" as URIs take 1,703 KB once they are parsed. */
+  @Test
+  void anUnfinishedHandshakeCoversTheLargestCertificate() {
+    assertThat(HandshakeSize.unfinished(31_000)).isGreaterThan(1_703_000);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "a name, 8206616263646566, 1",
+    "a URI, 8603613a62, 4",
     "a list of two, 3006820161820162, 3",
     "a list in an extension, 04083006820161820162, 4",
     "long lengths, 30820004 308101 00, 2",

@@ -54,6 +54,8 @@ class ConcurrencyRules {
           "node/internal/cluster/ConditionWatch",
           "base/concurrent/SingleFlight",
           "base/limit/TokenBucket",
+          // Changes fields of a library, under the lock that the library uses for them.
+          "wire/schema/UnknownConstants",
           // Caches with their own rules for loading or expiry.
           "client/Admin",
           "broker/coordinator/CoordinatorLocator",

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.InternCache;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.OperationLimit;
@@ -274,7 +275,13 @@ final class AvroSchema implements ParsedSchema {
     }
     checkGrammar();
     AvroJsonBuffers.check(json, bytesMax);
-    Object value = read(DecoderFactory.get().jsonDecoder(schema, json), bytesMax);
+    Object value;
+    try {
+      value = read(DecoderFactory.get().jsonDecoder(schema, json), bytesMax);
+    } finally {
+      // Avro's decoder leaves up to 280 member names there, each of up to 50,000 characters.
+      InternCache.instance.clear();
+    }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);
     new GenericDatumWriter<>(schema).write(value, encoder);

@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -21,6 +22,7 @@ final class ProtobufFiles {
   private final Map<String, ProtoFileElement> sources;
   private final Map<String, FileDescriptor> compiled = new HashMap<>();
   private final List<Descriptor> messages = new ArrayList<>();
+  private final List<EnumDescriptor> enums = new ArrayList<>();
   private final ExtensionRegistry extensions = ExtensionRegistry.newInstance();
 
   /** One for each type, because each has an array as long as the type has oneofs. */
@@ -62,6 +64,7 @@ final class ProtobufFiles {
       file = FileDescriptor.buildFrom(structure, imports.toArray(FileDescriptor[]::new));
     }
     compiled.put(path, file);
+    enums.addAll(file.getEnumTypes());
     add(file.getMessageTypes(), file.getExtensions());
     return file;
   }
@@ -78,6 +81,7 @@ final class ProtobufFiles {
       }
     }
     messages.addAll(types);
+    types.forEach(type -> enums.addAll(type.getEnumTypes()));
     types.forEach(type -> add(type.getNestedTypes(), type.getExtensions()));
   }
 
@@ -89,6 +93,11 @@ final class ProtobufFiles {
   /** The messages of all files. */
   List<Descriptor> messages() {
     return messages;
+  }
+
+  /** To be called after reading or writing values of these types, also if that fails. */
+  void forgetUnknownConstants() {
+    UnknownConstants.forget(enums);
   }
 
   /** The extensions of all files, among them custom options. */

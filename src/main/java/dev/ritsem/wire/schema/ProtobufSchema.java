@@ -127,7 +127,11 @@ final class ProtobufSchema implements ParsedSchema {
       byte[] bytes = Base64.getDecoder().decode(base64);
       ProtobufSchema draft =
           ofDescriptor(bytes, ExtensionRegistry.getEmptyRegistry(), references, memory);
-      return ofDescriptor(bytes, draft.compiled.extensions(), references, memory);
+      try {
+        return ofDescriptor(bytes, draft.compiled.extensions(), references, memory);
+      } finally {
+        draft.compiled.forgetUnknownConstants();
+      }
     } catch (IOException | RuntimeException e) {
       throw invalid("The schema", e);
     }
@@ -228,29 +232,49 @@ final class ProtobufSchema implements ParsedSchema {
 
   @Override
   public void writeJson(ByteBuffer value, JsonGenerator out) throws IOException {
-    values.writeReadable(values.decode(value), out);
+    try {
+      values.writeReadable(values.decode(value), out);
+    } finally {
+      compiled.forgetUnknownConstants();
+    }
   }
 
   @Override
   public void writeStandardJson(ByteBuffer value, JsonGenerator out) throws IOException {
-    values.writeStandard(values.decode(value), out);
+    try {
+      values.writeStandard(values.decode(value), out);
+    } finally {
+      compiled.forgetUnknownConstants();
+    }
   }
 
   @Override
   public byte[] bytesOf(String json) throws IOException {
     JsonText.check(json);
-    return values.encode(json);
+    try {
+      return values.encode(json);
+    } finally {
+      compiled.forgetUnknownConstants();
+    }
   }
 
   @Override
   public String problemOf(ByteBuffer value) {
-    return ValueCheck.problem(value, (bytes, nowhere) -> values.decode(bytes));
+    try {
+      return ValueCheck.problem(value, (bytes, nowhere) -> values.decode(bytes));
+    } finally {
+      compiled.forgetUnknownConstants();
+    }
   }
 
   /** The first message of the file. */
   @Override
   public ByteBuffer readJson(JsonNode value) throws IOException {
-    return ByteBuffer.wrap(values.encode(value.toString()));
+    try {
+      return ByteBuffer.wrap(values.encode(value.toString()));
+    } finally {
+      compiled.forgetUnknownConstants();
+    }
   }
 
   @Override

@@ -61,6 +61,8 @@ final class ProtobufOutline {
     int blocks = 0;
     int options = 0;
     int dots = -1;
+    boolean isInMap = false;
+    boolean hasMapOfMaps = false;
     SchemaNames parts = new SchemaNames();
     while (position < text.length()) {
       char c = text.charAt(position++);
@@ -73,6 +75,8 @@ final class ProtobufOutline {
         blocks++;
       } else if (c == '<') {
         depth++;
+        hasMapOfMaps |= isInMap;
+        isInMap = true;
       } else if (c == '(' && ++options > OPTIONS_MAX) {
         throw new InvalidSchemaException(
             String.format(
@@ -83,6 +87,7 @@ final class ProtobufOutline {
         parts.countOptions(1, 0);
       } else if (c == '}' || c == ']' || c == '>') {
         depth--;
+        isInMap &= c != '>';
       } else if (c == '"' || c == '\'') {
         skipString(c);
       } else if (c == '/' && text.startsWith("/", position)) {
@@ -99,6 +104,10 @@ final class ProtobufOutline {
                 BLOCKS_MAX,
                 DEPTH_MAX));
       }
+    }
+    // Wire's linker would hold the inner name once for each pair of levels.
+    if (hasMapOfMaps) {
+      throw new InvalidSchemaException("a map cannot contain a map");
     }
   }
 

@@ -48,6 +48,21 @@ class CostlyValuesTest {
     assertThat(schema.problemOf(ByteBuffer.wrap(HexFormat.of().parseHex("80803000")))).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "message M { %s f = 1; }",
+        "message M {} service S { rpc r(%s) returns (M); }",
+        "message M { oneof o { %s f = 1; } }"
+      })
+  void aMapOfMapsIsNotLinked(String file) {
+    String type = "map<string, /* > */ map<string, int32>>";
+
+    assertThatThrownBy(
+            () -> parse(SchemaType.PROTOBUF, "syntax = 'proto3';" + file.formatted(type)))
+        .hasMessageContaining("a map cannot contain a map");
+  }
+
   @Test
   void theFieldsOfRejectedBranchesCount() throws Exception {
     ParsedSchema schema =

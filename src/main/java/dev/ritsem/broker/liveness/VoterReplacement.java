@@ -99,6 +99,10 @@ final class VoterReplacement {
       Function<BrokerId, String> rack) {
     observe(status, nowMs, nanoTime);
     List<BrokerId> members = status.members();
+    if (members.isEmpty()) {
+      // This node is not the writer, or not any more.
+      return Optional.empty();
+    }
     List<VoterStatus> silent =
         status.voters().stream()
             .filter(one -> members.contains(one.id()) && !one.id().equals(status.leader()))

@@ -64,6 +64,14 @@ class VoterReplacementTest {
     assertThat(members).hasSize(3);
   }
 
+  @Test
+  void aDeposedWriterThatKnowsNoVotersAddsNone() {
+    members = new TreeSet<>();
+
+    assertThat(check(CHECK_INTERVAL)).isEmpty();
+    assertThat(reason).isEmpty();
+  }
+
   private void play(Random random) {
     int voters = 3 + 2 * random.nextInt(2);
     members = new TreeSet<>(nodes(voters));

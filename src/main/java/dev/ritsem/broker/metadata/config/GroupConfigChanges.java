@@ -10,7 +10,6 @@ import dev.ritsem.broker.metadata.controller.MetadataMemoryLimit;
 import dev.ritsem.broker.metadata.controller.PolicyCheck;
 import dev.ritsem.broker.metadata.controller.PolicyVerdicts;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
-import dev.ritsem.broker.metadata.image.CborFields;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import java.util.ArrayList;
@@ -41,12 +40,7 @@ final class GroupConfigChanges {
     List<GroupConfigResult> results = new ArrayList<>();
     List<MetadataEvent> events = new ArrayList<>();
     MetadataMemoryLimit room =
-        new MetadataMemoryLimit(
-            "group configs",
-            () ->
-                GroupConfigsImage.of(image).all().stream()
-                    .mapToLong(one -> bytesOf(one.group(), one.configs()))
-                    .sum());
+        new MetadataMemoryLimit("group configs", GroupConfigsImage.of(image)::bytes);
     for (GroupConfigAlteration alteration : alterations) {
       String group = alteration.group();
       try {
@@ -61,7 +55,8 @@ final class GroupConfigChanges {
             ConfigOperation.keys(alteration.operations()),
             before,
             after);
-        room.take(bytesOf(group, before), bytesOf(group, after));
+        room.take(
+            GroupConfigsImage.bytesOf(group, before), GroupConfigsImage.bytesOf(group, after));
         ConfigDifference.addEvent(
             before, after, (set, removed) -> new GroupConfigsChanged(group, set, removed), events);
         results.add(new GroupConfigResult(group, ErrorCode.NONE, null));
@@ -71,10 +66,6 @@ final class GroupConfigChanges {
     }
     RequestLimits.checkEvents(events);
     return new ControllerResult<>(validateOnly ? List.of() : events, results);
-  }
-
-  private static long bytesOf(String group, Map<String, String> configs) {
-    return configs.isEmpty() ? 0 : CborFields.bytesMax(group) + CborFields.bytesMax(configs);
   }
 
   static void checkSize(List<GroupConfigAlteration> alterations) {

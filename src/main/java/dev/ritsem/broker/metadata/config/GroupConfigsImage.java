@@ -1,5 +1,6 @@
 package dev.ritsem.broker.metadata.config;
 
+import dev.ritsem.broker.metadata.image.CborFields;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePart;
 import dev.ritsem.broker.metadata.image.PersistentMap;
@@ -11,9 +12,11 @@ import java.util.TreeMap;
 /**
  * The configs of groups, which override the brokers' settings (KIP-848). As in Kafka, a group can
  * have configs before it exists and keeps them after its deletion.
+ *
+ * @param bytes the sum of {@link #bytesOf} for all groups
  */
-public record GroupConfigsImage(PersistentMap<String, ConfigsOfGroup> byGroup) {
-  private static final GroupConfigsImage EMPTY = new GroupConfigsImage(PersistentMap.empty());
+public record GroupConfigsImage(PersistentMap<String, ConfigsOfGroup> byGroup, long bytes) {
+  private static final GroupConfigsImage EMPTY = new GroupConfigsImage(PersistentMap.empty(), 0);
 
   /** The configs of groups in an image. */
   public static final ImagePart<GroupConfigsImage> PART =
@@ -68,6 +71,12 @@ public record GroupConfigsImage(PersistentMap<String, ConfigsOfGroup> byGroup) {
     return new GroupConfigsImage(
         configs.isEmpty()
             ? byGroup.remove(group)
-            : byGroup.put(group, new ConfigsOfGroup(group, configs)));
+            : byGroup.put(group, new ConfigsOfGroup(group, configs)),
+        bytes - bytesOf(group, configs(group)) + bytesOf(group, configs));
+  }
+
+  /** What the configs of a group take at most, as stored. */
+  static long bytesOf(String group, Map<String, String> configs) {
+    return configs.isEmpty() ? 0 : CborFields.bytesMax(group) + CborFields.bytesMax(configs);
   }
 }

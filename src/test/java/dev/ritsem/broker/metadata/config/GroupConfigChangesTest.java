@@ -28,6 +28,19 @@ class GroupConfigChangesTest {
   private ClusterImage image = ClusterImage.EMPTY;
 
   @Test
+  void theImageKeepsCountOfItsBytes() {
+    Map<String, String> last = Map.of("key", "a longer value");
+    GroupConfigsImage groups =
+        GroupConfigsImage.of(List.of())
+            .with("changed", Map.of("key", "value"))
+            .with("removed", last)
+            .with("changed", last)
+            .with("removed", Map.of());
+
+    assertThat(groups.bytes()).isEqualTo(GroupConfigsImage.bytesOf("changed", last));
+  }
+
+  @Test
   void setsAndDeletesSingleConfigsOfAGroup() {
     alter("g", ConfigOperation.set("a", "1"), ConfigOperation.set("b", " 2 "));
     assertThat(GroupConfigsImage.of(image).configs("g")).isEqualTo(Map.of("a", "1", "b", "2"));

@@ -45,6 +45,12 @@ final class LocalReplicaChanges {
     /** The partition has a replica on this broker. */
     void changed(TopicIdPartition id, PartitionRegistration registration, LogConfig config);
 
+    /** The same, but only the configuration of its topic has changed. */
+    default void reconfigured(
+        TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+      changed(id, registration, config);
+    }
+
     /** The partition has no replica on this broker, but may have had one. */
     void isElsewhere(TopicIdPartition id);
 
@@ -136,10 +142,13 @@ final class LocalReplicaChanges {
     topics.put(topic.id(), new KnownTopic(topic, config));
     for (int partition = 0; partition < topic.partitions().size(); partition++) {
       PartitionRegistration registration = topic.partitions().get(partition);
-      if (known == null
-          || !sameConfig
-          || concerns(known.image().partition(partition), registration)) {
+      if (known == null || concerns(known.image().partition(partition), registration)) {
         report(new TopicIdPartition(topic.id(), topic.name(), partition), registration, config);
+      } else if (!sameConfig && registration.hasReplica(self)) {
+        listener.reconfigured(
+            new TopicIdPartition(topic.id(), topic.name(), partition),
+            registration,
+            Objects.requireNonNull(config));
       }
     }
   }

@@ -48,6 +48,10 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   private final IdleReplicas idle;
   private final SelfHealing healing;
   private final LocalReplicaChanges changes;
+
+  /** One small request changes the configuration of thousands of running replicas. */
+  private final WakingReplicas reconfiguring;
+
   private ClusterImage image = ClusterImage.EMPTY;
 
   /** Partitions that the metadata do not have here were set aside. */
@@ -87,6 +91,11 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     this.reopenings = reopenings;
     this.changes =
         new LocalReplicaChanges(parts.self(), parts.settings(), parts.earlyExpirationMs(), this);
+    this.reconfiguring =
+        new WakingReplicas(
+            parts.host().wakingMax(),
+            settling,
+            replica -> settling.takeTurn(replica, () -> changes.repeat(replica.id())));
   }
 
   void follow(ClusterImage next) {
@@ -197,6 +206,23 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         || registration.recovery().reportOf(parts.self()) != null) {
       healing.check(id);
     }
+  }
+
+  @Override
+  public void reconfigured(
+      TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    ReplicaEntityRef running = replicas.find(id);
+    // One whose log is being opened would keep its turn for that long.
+    if (running == null || running.partition().isOpening()) {
+      changed(id, registration, config);
+    } else if (settling.awaitTurn(running.partition())) {
+      reconfiguring.add(running.partition());
+    }
+  }
+
+  /** Must be called after an image, and when a replica has settled, failed or stopped. */
+  void reconfigureNext() {
+    reconfiguring.startNext();
   }
 
   @Override

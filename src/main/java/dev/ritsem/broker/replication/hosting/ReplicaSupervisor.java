@@ -370,6 +370,9 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   private void completeWhenSettled() {
+    if (shutdown == null) {
+      assigner.reconfigureNext();
+    }
     if (settling.hasApplied(startMark) && assigner.version() > 0) {
       parts.ready().complete(Done.getInstance());
       if (!allOpened.isDone() && assigner.hasAllLogs()) {

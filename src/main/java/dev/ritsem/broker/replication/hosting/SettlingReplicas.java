@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ final class SettlingReplicas {
 
   /** The oldest change that was held back from a replica. */
   private final Map<ReplicaHandle, Long> behind = new HashMap<>();
+
+  /** Replicas that catch up only in their turn. */
+  private final Set<ReplicaHandle> awaitingTurn = new HashSet<>();
 
   /** The changes in both maps, oldest first. */
   private final Set<Long> owed = new LinkedHashSet<>();
@@ -61,6 +65,18 @@ final class SettlingReplicas {
     return isBehind;
   }
 
+  /** Holds a change back until {@link #takeTurn}. Returns false if it awaits a turn already. */
+  boolean awaitTurn(ReplicaHandle partition) {
+    behind.computeIfAbsent(partition, key -> newChange());
+    return awaitingTurn.add(partition);
+  }
+
+  /** Runs {@code catchUp} as {@link #settled} does, unless a role has brought the change along. */
+  void takeTurn(ReplicaHandle partition, Runnable catchUp) {
+    awaitingTurn.remove(partition);
+    catchUpIfBehind(partition, catchUp);
+  }
+
   private boolean isFull(ReplicaHandle partition) {
     Deque<Long> commands = open.get(partition);
     return commands != null && commands.size() >= OPEN_MAX;
@@ -76,6 +92,7 @@ final class SettlingReplicas {
     if (commands == null) {
       return;
     }
+    boolean mayLackRole = isFull(partition);
     Long oldest = commands.remove();
     if (commands.isEmpty()) {
       open.remove(partition);
@@ -86,6 +103,12 @@ final class SettlingReplicas {
     } else {
       owed.remove(oldest);
     }
+    if (mayLackRole || !awaitingTurn.contains(partition)) {
+      catchUpIfBehind(partition, catchUp);
+    }
+  }
+
+  private void catchUpIfBehind(ReplicaHandle partition, Runnable catchUp) {
     if (behind.containsKey(partition) && !isFull(partition)) {
       catchUp.run();
       dropHeldBack(partition);

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * Starts the idle replicas that are needed, a few at a time. One request can need thousands, whose
- * actors would fill the queues of the dispatchers and the journal. Used on the supervisor's thread.
+ * actors would fill the queues of the dispatchers and the journal. A second instance does the same
+ * for running replicas that get a new configuration. Used on the supervisor's thread.
  */
 final class WakingReplicas {
   /** Per log directory, so that a slow disk does not delay the others. */

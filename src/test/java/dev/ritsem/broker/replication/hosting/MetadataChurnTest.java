@@ -3,18 +3,24 @@ package dev.ritsem.broker.replication.hosting;
 import static dev.ritsem.broker.replication.hosting.ReplicationTestNode.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.DispatcherSelector;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsChanged;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.Leaders;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;
@@ -24,8 +30,12 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,6 +148,46 @@ class MetadataChurnTest {
     publish(new TopicDeleted(SECOND));
 
     Patience.await("the snapshot is removed", () -> !hasSnapshot());
+  }
+
+  @Test
+  void aBusyLoopHasTheConfigsOfFewReplicasQueuedAndTheOthersSkipToTheNewest() {
+    publish(created(FIRST, "first", 200));
+    node.awaitPublished();
+    ReplicaHandle holder = (ReplicaHandle) node.leader("staying", 0);
+    CompletableFuture<Void> freed = gate("the loop");
+    CompletableFuture<Void> held = new CompletableFuture<>();
+    CompletionStage<?> unused =
+        holder.runOnLog("holding the loop", log -> held.complete(null) && freed.join() == null);
+    held.join();
+    Queue<Long> firstRetentions = new ConcurrentLinkedQueue<>();
+    List<Waiter> unusedWaiters =
+        node.replicas().all().stream()
+            .filter(one -> loopOf(one).equals(loopOf(holder)))
+            .map(one -> one.awaitProgress(0, false, () -> firstRetentions.add(retentionOf(one))))
+            .toList();
+
+    publish(retention(FIRST, 1_000));
+    publish(retention(FIRST, 2_000));
+    publish(retention(STAYING, 2_000));
+    freed.complete(null);
+    node.awaitPublished();
+
+    assertThat(node.replicas().all()).allMatch(one -> retentionOf(one) == 2_000);
+    assertThat(Collections.frequency(firstRetentions, 1_000L))
+        .isBetween(1, WakingReplicas.STARTING_MAX);
+  }
+
+  private static DispatcherSelector loopOf(Partition partition) {
+    return ActorDispatchers.eventLoopOf(partition.id(), 2);
+  }
+
+  private static long retentionOf(Partition partition) {
+    return ((ReplicaHandle) partition).status().config().retentionMs();
+  }
+
+  private static TopicConfigsChanged retention(TopicId topic, long ms) {
+    return new TopicConfigsChanged(topic, Map.of("retention.ms", Long.toString(ms)), Set.of());
   }
 
   private CompletableFuture<Void> gate(String text) {

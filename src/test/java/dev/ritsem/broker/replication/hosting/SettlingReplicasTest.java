@@ -100,6 +100,20 @@ class SettlingReplicasTest {
     assertThat(settling.hasApplied(settling.mark())).isTrue();
   }
 
+  @Test
+  void aRoleThatWasHeldBackDoesNotWaitForTheTurnOfAConfig() {
+    assertThat(settling.awaitTurn(replica)).isTrue();
+    for (int change = 1; change <= 5; change++) {
+      change(replica);
+    }
+    assertThat(settling.awaitTurn(replica)).isFalse();
+    for (int command = 1; command <= 5; command++) {
+      apply(replica);
+    }
+
+    assertThat(settling.hasApplied(settling.mark())).isTrue();
+  }
+
   private void change(ReplicaHandle partition) {
     if (!settling.holdsBack(partition)) {
       settling.begin(partition);

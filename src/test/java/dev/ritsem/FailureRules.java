@@ -65,6 +65,30 @@ class FailureRules {
         .containsOnly("MemoryArea", "OperationLimit", "SocketServerSettings", "HeapExhaustion");
   }
 
+  /** Jackson's usual factories keep thousands of member names for good, whatever their length. */
+  @ArchTest
+  static void names_from_clients_are_not_remembered(JavaClasses all) {
+    Set<String> usual =
+        Set.of(
+            "JsonMapper.builder",
+            "JsonMapper.<init>",
+            "ObjectMapper.<init>",
+            "JsonFactory.<init>",
+            "CBORFactory.<init>");
+    assertThat(
+            classesWith(
+                all,
+                unit ->
+                    unit.getCallsFromSelf().stream()
+                        .anyMatch(
+                            call ->
+                                usual.contains(nameOf(call))
+                                    && call.getTarget().getRawParameterTypes().isEmpty())))
+        .as("classes that read only names of the node, an operator or a tool's user")
+        .containsOnly(
+            "AwsRole", "BodySchemas", "ImageFormat", "ReplicaEventSerializer", "SubjectDocument");
+  }
+
   /** An exception would end the repetition without a word. */
   @ArchTest
   static void periodic_tasks_survive_their_failures(JavaClasses all) {

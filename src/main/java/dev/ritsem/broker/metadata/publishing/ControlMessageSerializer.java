@@ -5,6 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -55,7 +56,13 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
           ImageFetchRequest.class,
           ImageTransferPart.class);
 
-  private final CBORFactory cbor = new CBORFactory();
+  /** Remembers no field names: those of forwarded requests are chosen by clients. */
+  private final CBORFactory cbor =
+      CBORFactory.builder()
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          .build();
+
   private final MessageTypes types;
   private final RecordFormats formats = new RecordFormats();
 

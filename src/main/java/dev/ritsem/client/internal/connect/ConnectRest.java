@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.client.internal.diagnostics.ConnectorStatus;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -54,7 +55,7 @@ public final class ConnectRest {
   /** Begins a message that lists all plugins with their files. */
   private static final String NO_CLASS = "Failed to find any class";
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonMapper JSON = UntrustedJson.mapper().build();
 
   private final URI url;
   private final @Nullable WorkerCredentials credentials;

@@ -11,6 +11,7 @@ import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.FetchedBatches;
+import dev.ritsem.wire.schema.UntrustedJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ public final class ConnectorReader {
 
   /** Made with the first status: it takes a tenth of the time of a node's start. */
   private static final class Json {
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+    private static final JsonMapper MAPPER = UntrustedJson.mapper().build();
 
     private Json() {}
   }

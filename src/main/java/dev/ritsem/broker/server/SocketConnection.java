@@ -308,7 +308,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   /** What the client has sent in its TLS handshake takes more, or less if it is negative. */
   void holdForTls(long more) {
-    boolean unused = memory.objects(more);
+    memory.lastingObjects(more);
   }
 
   /** A pending request holds more objects. */

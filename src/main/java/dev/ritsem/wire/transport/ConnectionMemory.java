@@ -255,6 +255,16 @@ public final class ConnectionMemory {
     return !claim.isLost();
   }
 
+  /** Like {@link #objects}, but what is given back leaves the claim at once. */
+  public void lastingObjects(long more) {
+    boolean unused = objects(more);
+    long slack = claimedObjectBytes - objectBytes / OBJECT_STEP_BYTES * OBJECT_STEP_BYTES;
+    if (claim != null && slack > 0) {
+      claim.add(-slack);
+      claimedObjectBytes -= slack;
+    }
+  }
+
   /**
    * A response that is being measured or encoded takes so much by now; 0 when that is done.
    *

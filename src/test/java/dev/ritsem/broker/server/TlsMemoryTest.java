@@ -131,7 +131,10 @@ class TlsMemoryTest {
       }
 
       await("two are closed", () -> server().counters().connectionsClosedFaulty() == 2);
-      assertThat(ordinary.getInputStream().read()).as("the node's hello").isPositive();
+      ordinary.getOutputStream().write(new byte[100]);
+      await(
+          "the ordinary one is still read",
+          () -> server().counters().connectionsClosedFaulty() == 3);
     }
   }
 

@@ -95,6 +95,19 @@ class FrameConnectionTest {
   }
 
   @Test
+  void theChargeOfAHandshakeIsGivenBackInFull() {
+    SharedBudget<String> budget = new SharedBudget<>(1 << 20);
+    ConnectionMemory memory = new ConnectionMemory(new RequestMemory(1 << 20), "address");
+    memory.ofUnauthenticated(budget.claim("address", 0, () -> {}));
+
+    memory.lastingObjects(30_000);
+    assertThat(budget.used()).isPositive();
+
+    memory.lastingObjects(-28_000);
+    assertThat(budget.used()).isZero();
+  }
+
+  @Test
   void aClosedConnectionDoesNotWaitForMemory() {
     RequestMemory requests = new RequestMemory(100);
     RequestMemory.Share share = requests.join("user");

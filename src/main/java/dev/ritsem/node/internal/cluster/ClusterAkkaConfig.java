@@ -24,6 +24,8 @@ public final class ClusterAkkaConfig {
       akka {
         actor.provider = cluster
         io.dns.inet-address.provider-object = "dev.ritsem.node.internal.cluster.NodeHostResolver$Provider"
+        # Each connection reads 16 of these ahead, also before it has shown a certificate.
+        io.tcp.direct-buffer-size = 16 KiB
         remote.watch-failure-detector {
           heartbeat-interval = 10 s
           unreachable-nodes-reaper-interval = 10 s

@@ -10,8 +10,8 @@ import dev.ritsem.broker.akkainternal.RemotingInternals;
 import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.HandshakeSize;
 import java.time.Duration;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -28,6 +28,9 @@ final class UnfinishedHandshakes {
 
   /** About what an ordinary one takes. */
   private static final int PLACE_BYTES = 131_072;
+
+  /** Enough for the certificates of a node, so that those do not make it the first to be closed. */
+  private static final int SEPARATE_CLAIMS = 3;
 
   private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
 
@@ -54,13 +57,15 @@ final class UnfinishedHandshakes {
 
   private final class Handshake {
     private final ActorRef connection = RemotingInternals.actorUnderConstruction();
-    private final Queue<SharedBudget<String>.Claim> taken = new ConcurrentLinkedQueue<>();
+    private final Deque<SharedBudget<String>.Claim> taken = new ConcurrentLinkedDeque<>();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private final SSLEngine engine;
     private final Cancellable limit;
 
-    /** Used by the connection's actor. */
+    /** Used by the connection's actor, like the next one. */
     private long receivedBytes;
+
+    private int placesTaken;
 
     Handshake(SSLEngine server, boolean acceptsPlaintext) {
       this.engine = OptionalTlsEngine.accepting(server, acceptsPlaintext, this::received);
@@ -71,18 +76,22 @@ final class UnfinishedHandshakes {
                   HANDSHAKE_LIMIT, () -> end("the handshake timed out"), system.dispatcher());
     }
 
-    /** A large one takes more places. All have one size, so that the oldest handshakes go first. */
     private void received(int bytes) {
       receivedBytes += bytes;
       while (!hasEnded.get()
-          && taken.size() <= HandshakeSize.unfinished(receivedBytes) / PLACE_BYTES
+          && placesTaken <= HandshakeSize.unfinished(receivedBytes) / PLACE_BYTES
           && isUnfinished(engine)) {
         takePlace();
       }
     }
 
+    /** The largest claim is lost first, and among equal ones the oldest. */
     void takePlace() {
-      taken.add(places.claim("unauthenticated", 1, () -> end("too many handshakes are pending")));
+      if (placesTaken++ < SEPARATE_CLAIMS) {
+        taken.add(places.claim("unauthenticated", 1, () -> end("too many handshakes are pending")));
+      } else {
+        taken.getLast().add(1);
+      }
       if (hasEnded.get()) {
         taken.forEach(SharedBudget.Claim::release);
       }

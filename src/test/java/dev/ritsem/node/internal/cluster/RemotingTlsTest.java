@@ -119,21 +119,25 @@ class RemotingTlsTest {
   }
 
   @Test
-  void aHugeHelloTakesThePlacesOfOtherHandshakes() throws Exception {
+  void hugeHellosAreClosedBeforeAnOlderHandshake() throws Exception {
     TestCertificate certificate = TestCertificate.make(directory, "CN=node", "ip:127.0.0.1");
     int port = FreePorts.next();
     EventLoops loops = EventLoops.ofClients(1);
     ActorSystem<Void> node = start(1, port, port, certificate, loops);
     List<SocketChannel> clients = new ArrayList<>();
     try (CapturedLog log = new CapturedLog(UnfinishedHandshakes.class.getName())) {
-      byte[] hello = certificate.hello(5_000);
-      for (int i = 0; i < UnfinishedHandshakes.CONNECTIONS_MAX / 2; i++) {
+      byte[] ordinary = certificate.hello(1);
+      byte[] huge = certificate.hello(7_500);
+      for (int i = 0; i < UnfinishedHandshakes.CONNECTIONS_MAX / 4; i++) {
         clients.add(
             SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
-        clients.get(i).write(ByteBuffer.wrap(hello));
+        clients.get(i).write(ByteBuffer.wrap(i == 0 ? ordinary : huge));
+        clients.get(i).configureBlocking(false);
       }
 
-      await("one is closed", () -> !log.lines().isEmpty());
+      await(
+          "some are closed", () -> clients.stream().filter(client -> !isOpen(client)).count() > 5);
+      assertThat(isOpen(clients.get(0))).isTrue();
       assertThat(log.lines().get(0)).contains("too many handshakes");
     } finally {
       for (SocketChannel client : clients) {
@@ -171,7 +175,11 @@ class RemotingTlsTest {
 
   private static boolean isOpen(SocketChannel client) {
     try {
-      return client.read(ByteBuffer.allocate(1)) == 0;
+      int read;
+      do {
+        read = client.read(ByteBuffer.allocate(4_096));
+      } while (read > 0);
+      return read == 0;
     } catch (IOException e) {
       return false;
     }

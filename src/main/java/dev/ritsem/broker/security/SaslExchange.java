@@ -42,8 +42,11 @@ public final class SaslExchange {
   /** A client that authenticates again more often than this gets an error, as from Kafka. */
   private static final long RENEWAL_INTERVAL_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
-  /** SCRAM keeps the first message until the last one, with a map entry for each extension. */
-  private static final long SCRAM_BYTES_PER_BYTE = 24;
+  /**
+   * SCRAM and GSSAPI keep the first message until the last one, with objects for each extension, or
+   * for each name and authorization in a ticket.
+   */
+  private static final long HELD_BYTES_PER_BYTE = 24;
 
   private final ListenerSecurity security;
   private final InetAddress client;
@@ -58,7 +61,10 @@ public final class SaslExchange {
   /** Whether the mechanism's messages come without the headers of requests. */
   private boolean raw;
 
-  private int lastMessageBytes;
+  /** Whether the mechanism has accepted a message since the handshake. */
+  private boolean begun;
+
+  private int largestMessageBytes;
 
   /** Who the client was when it first authenticated: it must stay the same. */
   private @Nullable KafkaPrincipal principal;
@@ -157,7 +163,8 @@ public final class SaslExchange {
     server = chosen.newServer(client.getHostAddress());
     mechanism = chosen;
     raw = rawMessages;
-    lastMessageBytes = 0;
+    begun = false;
+    largestMessageBytes = 0;
     state = State.AUTHENTICATING;
     return response;
   }
@@ -178,15 +185,20 @@ public final class SaslExchange {
               .formatted(chosen.name(), message.length, chosen.messageBytesMax());
       return () -> failed(ErrorCode.SASL_AUTHENTICATION_FAILED, reason);
     }
-    lastMessageBytes = message.length;
+    largestMessageBytes = Math.max(largestMessageBytes, message.length);
+    boolean first = !begun;
     boolean withoutHeaders = raw;
-    return () -> check(message, withoutHeaders, chosen, checking);
+    return () -> check(message, first, withoutHeaders, chosen, checking);
   }
 
   private Checked check(
-      byte[] message, boolean withoutHeaders, SaslMechanism chosen, SaslServer checking) {
+      byte[] message,
+      boolean first,
+      boolean withoutHeaders,
+      SaslMechanism chosen,
+      SaslServer checking) {
     try {
-      byte[] answer = checking.evaluateResponse(message);
+      byte[] answer = checking.evaluateResponse(first ? chosen.firstMessage(message) : message);
       SaslAuthenticateResponseData response =
           new SaslAuthenticateResponseData()
               .setAuthBytes(answer == null && !withoutHeaders ? new byte[0] : answer);
@@ -231,6 +243,7 @@ public final class SaslExchange {
       state = State.FAILED;
       return response;
     }
+    begun = true;
     if (proved == null) {
       return response;
     }
@@ -256,9 +269,8 @@ public final class SaslExchange {
 
   /** What the mechanism keeps in memory while it waits for the client's next message. */
   public long heldBytes() {
-    return isAuthenticating() && ScramMechanism.isScram(mechanism())
-        ? SCRAM_BYTES_PER_BYTE * lastMessageBytes
-        : 0;
+    boolean keeps = ScramMechanism.isScram(mechanism()) || mechanism().equals(SaslMechanism.GSSAPI);
+    return isAuthenticating() && keeps ? HELD_BYTES_PER_BYTE * largestMessageBytes : 0;
   }
 
   /** Checks a message and takes the result, on one thread. */

@@ -224,9 +224,21 @@ final class SaslMechanism implements AutoCloseable {
     throw new IllegalStateException("the JVM has no provider for mechanism " + name);
   }
 
+  /** A client's first message, as its server is to read it. */
+  byte[] firstMessage(byte[] message) {
+    // A native library has a replay cache of its own, and may choose its key by the ticket's name.
+    return kerberos == null || Boolean.getBoolean("sun.security.jgss.native")
+        ? message
+        : ServiceTickets.addressedTo(self(kerberos.subject()), message);
+  }
+
+  private static KerberosName self(Subject subject) {
+    return KerberosName.parse(SaslClientAuthenticator.firstPrincipal(subject));
+  }
+
   /** Clients have tickets for the principal of the node, which names its service and host. */
   private SaslServer newKerberosServer(Subject subject) {
-    KerberosName self = KerberosName.parse(SaslClientAuthenticator.firstPrincipal(subject));
+    KerberosName self = self(subject);
     return SecurityManagerCompatibility.get()
         .callAs(
             subject,

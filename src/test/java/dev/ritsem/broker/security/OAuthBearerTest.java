@@ -9,6 +9,7 @@ import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.CapturedLog;
+import dev.ritsem.testing.Patience;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.ConnectionSecurity;
 import dev.ritsem.wire.transport.SaslLogin;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
+import org.jose4j.base64url.Base64Url;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
@@ -112,6 +114,46 @@ class OAuthBearerTest {
         assertThat(server.requests()).contains("/keys");
       }
     }
+  }
+
+  @Test
+  void unknownKeyIdsShareAFetchThatFindsARotatedKey() throws Exception {
+    TokenIssuer rotating = new TokenIssuer(directory);
+    Map<String, String> settings = new HashMap<>(rotating.nodeSettings());
+    settings.put("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", "1");
+    settings.put("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", "1");
+    try (TokenServer server = TokenServer.http(rotating)) {
+      settings.put("sasl.oauthbearer.jwks.endpoint.url", server.url("/keys"));
+      try (ListenerSecurity security = security(settings)) {
+        server.setFailing(true);
+        long start = System.nanoTime();
+        // Long enough for a second refresh.
+        for (int id = 0; System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(1_500); id++) {
+          assertThat(admits(security, forged(id))).isFalse();
+        }
+        rotating.renameKey("second");
+        server.setFailing(false);
+        String token = rotating.sign(claims("valid"));
+
+        Patience.await("the rotated key", () -> admits(security, token));
+
+        // One at the start, then one refresh at once and one per second, of two attempts at most.
+        int fetches = server.requests().size();
+        int seconds = (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+        assertThat(fetches).isLessThanOrEqualTo(1 + (2 * (1 + seconds)));
+      }
+    }
+  }
+
+  private static String forged(int keyId) {
+    String header = "{\"alg\":\"RS256\",\"kid\":\"" + keyId + "\"}";
+    return Base64Url.encodeUtf8ByteRepresentation(header) + ".e30.AAAA";
+  }
+
+  private static boolean admits(ListenerSecurity security, String token) {
+    SaslExchange exchange = exchange(security);
+    send(exchange, token);
+    return exchange.isAuthenticated();
   }
 
   @ParameterizedTest

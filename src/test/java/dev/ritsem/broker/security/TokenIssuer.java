@@ -32,6 +32,11 @@ public final class TokenIssuer {
     Files.writeString(directory.resolve("keys.json"), keys());
   }
 
+  /** Gives its key a new ID, which a node learns only from a new key set. */
+  void renameKey(String keyId) {
+    key.setKeyId(keyId);
+  }
+
   /** The key set by which its tokens are checked. */
   String keys() {
     return new JsonWebKeySet(key).toJson();

@@ -21,6 +21,7 @@ final class TokenServer implements AutoCloseable {
   private final HttpServer server;
   private final String protocol;
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private volatile boolean isFailing;
 
   private TokenServer(TokenIssuer issuer, HttpServer server, String protocol) {
     this.issuer = issuer;
@@ -48,6 +49,11 @@ final class TokenServer implements AutoCloseable {
     return "%s://127.0.0.1:%d%s".formatted(protocol, server.getAddress().getPort(), path);
   }
 
+  /** Whether it responds with an empty body from now on. */
+  void setFailing(boolean failing) {
+    isFailing = failing;
+  }
+
   /** The paths that were requested. */
   List<String> requests() {
     return requests;
@@ -57,6 +63,11 @@ final class TokenServer implements AutoCloseable {
     String path = exchange.getRequestURI().getPath();
     requests.add(path);
     try (exchange) {
+      if (isFailing) {
+        // Not an error status, which the HTTP client would retry with pauses of its own.
+        exchange.sendResponseHeaders(200, -1);
+        return;
+      }
       String body =
           path.equals("/keys")
               ? issuer.keys()

@@ -34,6 +34,7 @@ import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -532,8 +533,13 @@ public final class ControllerActor
   private ReplyEffect<MetadataEvent, ClusterImage> askPolicies(
       Ask<?> ask, PolicyVerdicts verdicts) {
     ActorRef<Command> self = context.getSelf();
+    Runnable release = ask.waitsForTurn() ? entrance.waiting.hold(ask) : () -> {};
+    // As a stage, so that the request is also released if the policies throw.
     Callbacks.logFailure(
-        verdicts.completed().thenAccept(checked -> self.tell(new PolicyChecked<>(ask, checked))));
+        CompletableFuture.completedFuture(verdicts)
+            .thenCompose(known -> known.completed(WaitingClientAsks.accountOf(ask)))
+            .whenComplete((checked, failure) -> release.run())
+            .thenAccept(checked -> self.tell(new PolicyChecked<>(ask, checked))));
     return Effect().noReply();
   }
 

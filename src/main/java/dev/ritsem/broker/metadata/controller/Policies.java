@@ -10,12 +10,14 @@ import java.util.concurrent.CompletionStage;
 /** The operator's rules for new topics and configs, beyond what is valid. */
 public interface Policies {
   /** Everything valid is allowed. */
-  Policies NONE = checks -> CompletableFuture.completedFuture(Map.of());
+  Policies NONE = (account, checks) -> CompletableFuture.completedFuture(Map.of());
 
   /**
    * Checks the changes of one request. Does not block, and responds within a limited time.
    *
+   * @param account whose turn the request waits for
    * @return the refusal of each change; empty if it is allowed. Never fails
    */
-  CompletionStage<Map<PolicyCheck, Optional<WireException>>> evaluate(List<PolicyCheck> checks);
+  CompletionStage<Map<PolicyCheck, Optional<WireException>>> evaluate(
+      String account, List<PolicyCheck> checks);
 }

@@ -82,9 +82,9 @@ public final class PolicyVerdicts {
     return missing.isEmpty() || round == ROUNDS_MAX;
   }
 
-  CompletionStage<PolicyVerdicts> completed() {
+  CompletionStage<PolicyVerdicts> completed(String account) {
     return policies
-        .evaluate(List.copyOf(missing))
+        .evaluate(account, List.copyOf(missing))
         .thenApply(
             verdicts -> {
               Map<PolicyCheck, Optional<WireException>> all = new HashMap<>(known);

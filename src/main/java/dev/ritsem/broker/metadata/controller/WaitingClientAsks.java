@@ -51,9 +51,8 @@ final class WaitingClientAsks {
   }
 
   private synchronized boolean tryAdd(Ask<?> ask, long bytes) {
-    String account = ask.account() == null ? Objects.requireNonNull(ask.client()) : ask.account();
-    if (ask.account() == null
-        || (bytes <= limit / ORDINARY_PART && !byAccount.containsKey(account))) {
+    String account = accountOf(ask);
+    if (ask.account() == null || (bytes <= limit / ORDINARY_PART && held.heldBy(account) == 0)) {
       held.acquire(account, bytes);
     } else if (!held.tryAcquire(account, bytes, 2 * limit - limit / 4, limit + limit / 4)) {
       return false;
@@ -62,6 +61,19 @@ final class WaitingClientAsks {
         .computeIfAbsent(account, first -> new ArrayDeque<>())
         .add(new WaitingAsk(ask, account, bytes, interval));
     return true;
+  }
+
+  /** Counts a request that has had its turn and waits elsewhere, until the result is run. */
+  Runnable hold(Ask<?> ask) {
+    String account = accountOf(ask);
+    long bytes = bytesOf(ask);
+    held.acquire(account, bytes);
+    return () -> held.release(account, bytes);
+  }
+
+  /** Empty for a request without a client. */
+  static String accountOf(Ask<?> ask) {
+    return ask.account() == null ? Objects.requireNonNullElse(ask.client(), "") : ask.account();
   }
 
   private long bytesOf(Ask<?> ask) {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.security.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.Setting;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -73,7 +73,8 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   private final @Nullable CreateTopicPolicy newTopics;
   private final @Nullable AlterConfigPolicy configs;
   private final Duration limit;
-  private final Executor threads = IdleThreads.of("ritsem-policies", CALLS_MAX);
+  private final FairExecutor threads =
+      FairExecutor.inOrder(IdleThreads.of("ritsem-policies", CALLS_MAX), CALLS_MAX);
   private final Semaphore permit = new Semaphore(1);
 
   PolicyPlugins(
@@ -118,15 +119,17 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
 
   @Override
   public CompletionStage<Map<PolicyCheck, Optional<WireException>>> evaluate(
-      List<PolicyCheck> checks) {
+      String account, List<PolicyCheck> checks) {
     CompletableFuture<Map<PolicyCheck, Optional<WireException>>> verdicts =
         new CompletableFuture<>();
     FutureTask<Boolean> call = new FutureTask<>(() -> verdicts.complete(evaluateNow(checks)));
-    threads.execute(call);
+    FairExecutor.Place place = threads.place(account);
+    place.execute(call);
     return verdicts
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             late -> {
+              place.leave();
               call.cancel(/* mayInterruptIfRunning= */ true);
               logger.warn("Policy validation timed out after {}: {}", limit, checks);
               return refused(checks, "The policy did not respond in time.");

@@ -64,6 +64,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -339,6 +340,45 @@ class ControllerActorTest {
     assertThat(answer(first)).isEqualTo(1);
     assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, second);
     assertThat(answer(other.ask(huge))).isEqualTo(1);
+  }
+
+  @Test
+  void aRequestCountsWhileItWaitsForAPolicy() throws Exception {
+    PolicyCheck check = new PolicyCheck.NewTopicCheck("a", 1, 1, List.of(), Map.of());
+    Semaphore asked = new Semaphore(0);
+    CompletableFuture<Map<PolicyCheck, Optional<WireException>>> verdicts =
+        new CompletableFuture<>();
+    Policies slow =
+        (account, checks) -> {
+          asked.release();
+          return verdicts;
+        };
+    SubjectControl control =
+        decisions -> {
+          decisions.on(Slow.class, (image, request) -> ControllerResult.unchanged(1));
+          decisions.on(
+              Huge.class,
+              (image, request, policies) -> {
+                policies.require(List.of(check));
+                return ControllerResult.unchanged(1);
+              });
+        };
+    ControllerCore core = new ControllerCore(List.of(control)).withPolicies(slow);
+    ActorRef<ControllerActor.Command> actor =
+        spawnIn(deployment(), ClusterFixture.settings(), core, publisher);
+    Controller one = new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve");
+    Controller other = new ControllerProxy(actor, actors.system(), publisher);
+    Huge huge = new Huge("x".repeat(9_000_000));
+    CompletionStage<Integer> first = one.ask(huge);
+    assertThat(asked.tryAcquire(ANSWER_MAX_S, TimeUnit.SECONDS)).isTrue();
+
+    CompletionStage<Integer> second = other.onBehalfOf("eve").ask(huge);
+    assertThat(answer(other.onBehalfOf("bob").ask(new Slow()))).isEqualTo(1);
+    verdicts.complete(Map.of(check, Optional.empty()));
+
+    assertThat(answer(first)).isEqualTo(1);
+    assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, second);
+    assertThat(answer(other.onBehalfOf("eve").ask(huge))).isEqualTo(1);
   }
 
   private record Huge(String text) implements ControllerRequest<Integer> {}

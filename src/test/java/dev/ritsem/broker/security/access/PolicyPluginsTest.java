@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.junit.jupiter.api.Test;
@@ -72,13 +74,37 @@ class PolicyPluginsTest {
           }
         };
     try (PolicyPlugins policies = new PolicyPlugins(slow, null, LONG)) {
-      var first = policies.evaluate(List.of(TOPIC)).toCompletableFuture();
+      var first = policies.evaluate("eve", List.of(TOPIC)).toCompletableFuture();
 
       assertThat(evaluate(policies, OTHER_TOPIC)).isEmpty();
       assertThat(first).isNotDone();
 
       otherChecked.countDown();
       assertThat(first.get()).containsEntry(TOPIC, Optional.empty());
+    }
+  }
+
+  @Test
+  void accountsTakeTurnsWhenAllThreadsAreBusy() throws Exception {
+    Semaphore mayEnd = new Semaphore(0);
+    Rule slow =
+        topic -> {
+          if (topic.topic().equals("events")) {
+            mayEnd.acquireUninterruptibly();
+          }
+        };
+    try (PolicyPlugins policies = new PolicyPlugins(slow, null, LONG)) {
+      for (int i = 0; i < 24; i++) {
+        var unused = policies.evaluate("eve", List.of(TOPIC));
+      }
+      await(() -> mayEnd.getQueueLength() == 16);
+      var ofBob = policies.evaluate("bob", List.of(OTHER_TOPIC)).toCompletableFuture();
+
+      mayEnd.release(2);
+
+      assertThat(ofBob.get(10, TimeUnit.SECONDS)).containsEntry(OTHER_TOPIC, Optional.empty());
+    } finally {
+      mayEnd.release(24);
     }
   }
 
@@ -117,7 +143,7 @@ class PolicyPluginsTest {
   private static Optional<WireException> evaluate(PolicyPlugins policies, PolicyCheck check)
       throws Exception {
     return Objects.requireNonNull(
-        policies.evaluate(List.of(check)).toCompletableFuture().get().get(check));
+        policies.evaluate("eve", List.of(check)).toCompletableFuture().get().get(check));
   }
 
   private static void uninterrupted(CountDownLatch latch) {

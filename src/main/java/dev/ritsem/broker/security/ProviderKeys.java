@@ -7,10 +7,12 @@ import java.net.URL;
 import java.security.Key;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -26,6 +28,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwx.JsonWebStructure;
 import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,10 +43,16 @@ final class ProviderKeys implements CloseableVerificationKeyResolver {
   /** The time from the end of a refresh to the next one. */
   private static final long PAUSE_MS = 1_000;
 
+  /** For so long, the same unknown key causes no further refresh, as in Kafka. */
+  private static final long MISSED_MS = 60_000;
+
   private final ScheduledExecutorService thread = IdleThreads.scheduled("ritsem-oauth-keys", 1);
 
   /** 0 if idle, 1 during a refresh and its pause, 2 if another one follows. */
   private final AtomicInteger refreshes = new AtomicInteger();
+
+  /** The hash of the last unknown key ID. */
+  private final AtomicReference<@Nullable Integer> lastMissed = new AtomicReference<>();
 
   private volatile List<JsonWebKey> keys = List.of();
   private volatile Runnable update = () -> {};
@@ -72,14 +81,17 @@ final class ProviderKeys implements CloseableVerificationKeyResolver {
     update =
         () -> {
           try {
-            keys = retry.execute(() -> fetch(url, http));
+            keys = retry.execute(() -> thread.isShutdown() ? keys : fetch(url, http));
           } catch (ExecutionException e) {
             log.warn("The key set cannot be fetched from {}; the known keys remain", url, e);
           }
         };
     var unused =
         thread.scheduleWithFixedDelay(
-            this::requestRefresh, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+            PeriodicTask.of("refresh the OAuth key set", this::requestRefresh),
+            intervalMs,
+            intervalMs,
+            TimeUnit.MILLISECONDS);
   }
 
   private static List<JsonWebKey> fetch(URL url, Get http) throws ExecutionException {
@@ -102,7 +114,10 @@ final class ProviderKeys implements CloseableVerificationKeyResolver {
       throw new UnresolvableKeyException("No key fits the token's header", e);
     }
     if (key == null) {
-      requestRefresh();
+      int id = Objects.hashCode(signature.getKeyIdHeaderValue());
+      if (!Objects.equals(lastMissed.getAndSet(id), id)) {
+        requestRefresh();
+      }
       throw new UnresolvableKeyException("The provider's key set does not have the token's key");
     }
     return key.getKey();
@@ -122,6 +137,8 @@ final class ProviderKeys implements CloseableVerificationKeyResolver {
   private void endPause() {
     if (refreshes.decrementAndGet() > 0) {
       refresh();
+    } else {
+      var unused = thread.schedule(() -> lastMissed.set(null), MISSED_MS, TimeUnit.MILLISECONDS);
     }
   }
 

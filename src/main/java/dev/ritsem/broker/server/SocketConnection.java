@@ -227,7 +227,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     if (sasl == null) {
       return;
     }
-    boolean unused = memory.objects(sasl.heldBytes() - saslBytes);
+    memory.lastingObjects(sasl.heldBytes() - saslBytes);
     saslBytes = sasl.heldBytes();
     if (sasl.isAuthenticated()) {
       authenticated(sasl.principal());

@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import dev.ritsem.base.ShellWords;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.registryclient.RegistryException;
@@ -115,6 +116,7 @@ public final class HttpException extends RuntimeException {
    */
   public static HttpException of(Throwable failure) {
     Throwable cause = CompletionCause.of(failure);
+    HeapExhaustion.report(cause);
     if (cause instanceof HttpException fault) {
       return fault;
     }

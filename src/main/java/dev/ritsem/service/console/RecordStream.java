@@ -277,7 +277,9 @@ final class RecordStream {
       return;
     }
     forget();
-    String reason = String.valueOf(CompletionCause.of(failure).getMessage());
+    Throwable cause = CompletionCause.of(failure);
+    String reason =
+        String.valueOf((cause instanceof Error ? HttpException.logged(cause) : cause).getMessage());
     stream.send("fault", HttpReply.jsonBytes(Map.of("error", reason)));
     stream.end();
   }

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,16 @@ final class ProtobufBudget {
   /** Texts are copied as they are joined. */
   private static final int BYTES_PER_NAME_CHARACTER = 4;
 
+  /**
+   * The printer escapes a type's URL and the paths of a mask as a whole, in a buffer that doubles.
+   */
+  private static final int BYTES_PER_ESCAPED_BYTE = 40;
+
+  private static final String FIELD_MASK = "google.protobuf.FieldMask";
+
+  /** The parser splits a mask at commas, however they are written. */
+  private static final Pattern COMMA = Pattern.compile(",|\\\\u002[cC]");
+
   /** Each value of an option becomes an element and a line of the text. */
   private static final int OPTION_VALUE_BYTES = 250;
 
@@ -62,6 +73,7 @@ final class ProtobufBudget {
   private long bytes;
   private long openFields;
   private long mostOpenFields;
+  private int longestUrlBytes;
   private boolean countsNames;
   private boolean isInOptions;
 
@@ -169,7 +181,7 @@ final class ProtobufBudget {
     add(
         messageBytes * text.chars().filter(c -> c == '{').count()
             + MESSAGES_PER_LIST * MESSAGE_BYTES * text.chars().filter(c -> c == '[').count()
-            + elementBytes * text.chars().filter(c -> c == ',').count());
+            + elementBytes * COMMA.matcher(text).results().count());
   }
 
   /**
@@ -216,10 +228,9 @@ final class ProtobufBudget {
         in.skipField(tag);
       } else if (any != null) {
         ByteString content = in.readBytes();
-        add(SCALAR_BYTES + content.size());
-        any.setField(
-            field,
-            field.getNumber() == Any.TYPE_URL_FIELD_NUMBER ? content.toStringUtf8() : content);
+        boolean isUrl = field.getNumber() == Any.TYPE_URL_FIELD_NUMBER;
+        add(SCALAR_BYTES + content.size() + (isUrl ? sizeOfEscaping(content.size()) : 0));
+        any.setField(field, isUrl ? content.toStringUtf8() : content);
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
         int outer = in.pushLimit(in.readRawVarint32());
         addMessage(
@@ -241,6 +252,7 @@ final class ProtobufBudget {
         in.skipRawBytes(length);
         addNames(field, field.isPackable() ? length : 0);
         add(field.isPackable() ? (long) SCALAR_BYTES * length : SCALAR_BYTES + length);
+        add(type.getFullName().equals(FIELD_MASK) ? (long) BYTES_PER_ESCAPED_BYTE * length : 0);
       }
     }
     isInOptions = wasInOptions;
@@ -250,6 +262,13 @@ final class ProtobufBudget {
     openFields -= type.getFields().size();
     missing.forEach(
         field -> add(MISSING_FIELD_BYTES + 2 * (pathLength + field.getName().length())));
+  }
+
+  /** URLs are printed one after the other, so only the longest counts. */
+  private long sizeOfEscaping(int urlBytes) {
+    int more = Math.max(0, urlBytes - longestUrlBytes);
+    longestUrlBytes += more;
+    return (long) BYTES_PER_ESCAPED_BYTE * more;
   }
 
   /** Only the path with the most declared fields counts. */

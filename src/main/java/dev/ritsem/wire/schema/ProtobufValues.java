@@ -71,7 +71,12 @@ final class ProtobufValues {
     } catch (SchemaLimitException e) {
       throw new IOException(e.getMessage(), e);
     }
-    JsonFormat.parser().usingTypeRegistry(types).merge(json, message);
+    try {
+      JsonFormat.parser().usingTypeRegistry(types).merge(json, message);
+    } catch (InvalidProtocolBufferException e) {
+      // Without the cause, whose message can quote the whole value.
+      throw new IOException(ValueCheck.cut(String.valueOf(e.getMessage())));
+    }
     if (!message.isInitialized()) {
       throw new IOException("the value is missing " + firstMissing(message));
     }

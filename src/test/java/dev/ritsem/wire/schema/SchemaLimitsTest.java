@@ -1,6 +1,7 @@
 package dev.ritsem.wire.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Texts that would take minutes, gigabytes or the whole stack without limits. Everybody who may
@@ -399,6 +401,47 @@ class SchemaLimitsTest {
     return SchemaType.PROTOBUF
         .parse(text, List.of())
         .problemOf(ByteBuffer.wrap(concat(new byte[1], message)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void textsThatThePrinterEscapesAtOnceAreLimited(int anyOrMask) throws InvalidSchemaException {
+    byte[] message = field(anyOrMask, field(1, new byte[1_000_000]));
+
+    assertThat(withWellKnownTypes().problemOf(ByteBuffer.wrap(concat(new byte[1], message))))
+        .contains("memory");
+  }
+
+  @Test
+  void escapedCommasOfAFieldMaskCount() {
+    assertThatIOException()
+        .isThrownBy(
+            () ->
+                withWellKnownTypes()
+                    .bytesOf("{\"mask\":\"%s\"}".formatted("a\\u002c".repeat(200_000))))
+        .withMessageContaining("memory");
+  }
+
+  @Test
+  void anErrorQuotesLittleOfAValue() {
+    assertThatIOException()
+        .isThrownBy(
+            () -> withWellKnownTypes().bytesOf("{\"any\":\"%s\"}".formatted("x".repeat(9_000))))
+        .satisfies(error -> assertThat(error.getMessage()).hasSizeLessThan(1_000));
+  }
+
+  private static ParsedSchema withWellKnownTypes() throws InvalidSchemaException {
+    return SchemaType.PROTOBUF.parse(
+        """
+        syntax = "proto3";
+        import "google/protobuf/any.proto";
+        import "google/protobuf/field_mask.proto";
+        message M {
+          google.protobuf.Any any = 1;
+          google.protobuf.FieldMask mask = 2;
+        }
+        """,
+        List.of());
   }
 
   private static byte[] field(int number, byte[] content) {

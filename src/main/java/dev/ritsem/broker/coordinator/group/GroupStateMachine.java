@@ -186,7 +186,10 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
 
   private void delete(DeleteGroup request, StateMachineOutput<GroupEvent> output) {
     validator().checkDeleteGroup();
-    offsets.removeAll(output);
+    if (!offsets.removeBatch(output)) {
+      output.answer(request.reply(), DeleteGroup.UNFINISHED, failure -> failure);
+      return;
+    }
     GroupProtocol membership = present();
     if (membership != null) {
       membership.remove(output);

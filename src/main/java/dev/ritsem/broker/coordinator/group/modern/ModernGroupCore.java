@@ -9,6 +9,7 @@ import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.broker.coordinator.group.record.MemberMetadata;
 import dev.ritsem.broker.coordinator.group.record.RecordType;
+import dev.ritsem.broker.coordinator.group.record.RepeatedGroupId;
 import dev.ritsem.broker.coordinator.group.type.GroupType;
 import java.util.Map;
 import java.util.function.Function;
@@ -25,11 +26,18 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
   /** The indexes that a group derives from its logged state take about as much again. */
   protected static final int WITH_INDEXES = 2;
 
+  /** Its metadata, its target assignment and its current assignment. */
+  private static final int KEYS_PER_MEMBER = 3;
+
   private final String groupId;
   private final MemberTimers timers;
   private final HeartbeatIntervals intervals = new HeartbeatIntervals();
   private final AssignmentPause pause = new AssignmentPause();
   private final S blank;
+
+  /** What each member is charged for the group ID in its keys. */
+  private final long idBytes;
+
   private S state;
 
   /** The size of {@link ModernGroupState#common}. */
@@ -47,6 +55,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     this.groupId = groupId;
     this.state = none;
     this.blank = none;
+    this.idBytes = (long) KEYS_PER_MEMBER * RepeatedGroupId.chargedBytes(groupId);
     this.timers = timers;
   }
 
@@ -205,7 +214,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     M before = predecessor(next.memberId(), next.instanceId());
     if (before == null) {
       output.requireMemory(
-          WITH_INDEXES * (Members.bytesBeside(next.memberId()) + HeapSize.of(next)));
+          idBytes + WITH_INDEXES * (Members.bytesBeside(next.memberId()) + HeapSize.of(next)));
     } else if (!next.equals(before.metadata())) {
       output.requireMemory(WITH_INDEXES * (HeapSize.of(next) - HeapSize.of(before.metadata())));
     }
@@ -230,7 +239,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
 
   /** About what the group takes in the heap. */
   public long heapBytes() {
-    return WITH_INDEXES * (state.all().heapBytes() + commonBytes);
+    return WITH_INDEXES * (state.all().heapBytes() + commonBytes) + state.size() * idBytes;
   }
 
   /**

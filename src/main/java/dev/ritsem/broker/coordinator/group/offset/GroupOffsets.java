@@ -16,6 +16,7 @@ import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetCommitted;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetRemoved;
+import dev.ritsem.broker.coordinator.group.record.RepeatedGroupId;
 import dev.ritsem.broker.coordinator.group.type.CommitValidator;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.broker.coordinator.group.type.PartitionCommitValidator;
@@ -34,9 +35,15 @@ import org.jspecify.annotations.Nullable;
  * and {@link #transactionEnded} replace. {@link OffsetExpiry} removes expired offsets.
  */
 public final class GroupOffsets {
+  /** The most that a key has beside the group ID: a topic name and a few numbers. */
+  private static final int REST_OF_KEY_BYTES = 300;
+
+  /** An offset's tombstone, and those of a group without members that may follow it. */
+  private static final int LAST_TOMBSTONES = 8;
+
   private final String groupId;
   private final OffsetSettings settings;
-  private OffsetsState state = OffsetsState.EMPTY;
+  private OffsetsState state;
 
   /** Whether the state has a commit whose append has an unknown result; not logged. */
   private boolean inDoubt;
@@ -44,6 +51,7 @@ public final class GroupOffsets {
   public GroupOffsets(String groupId, OffsetSettings settings) {
     this.groupId = groupId;
     this.settings = settings;
+    this.state = OffsetsState.empty(groupId);
   }
 
   /** Whether there are no offsets, committed or in open transactions. */
@@ -320,16 +328,21 @@ public final class GroupOffsets {
         failure -> Collections.nCopies(request.partitions().size(), failure));
   }
 
-  /** Removes all offsets, including those of open transactions, because the group is deleted. */
-  public void removeAll(StateMachineOutput<GroupEvent> output) {
-    OffsetsState before = state;
-    before.committed().values().forEach(entry -> remove(entry.partition(), output));
-    before
-        .open()
-        .values()
-        .forEach(
-            transaction ->
-                transaction.offsets().values().forEach(entry -> remove(entry.partition(), output)));
+  /**
+   * Removes offsets, including those of open transactions, because the group is deleted: as many as
+   * fit in the batch, and at least one.
+   *
+   * @return whether none is left
+   */
+  public boolean removeBatch(StateMachineOutput<GroupEvent> output) {
+    long keyBytes = RepeatedGroupId.storedBytes(groupId) + REST_OF_KEY_BYTES;
+    while (!state.isEmpty()) {
+      remove(state.firstPartition(), output);
+      if (!output.fitsBatch(LAST_TOMBSTONES, LAST_TOMBSTONES * keyBytes)) {
+        break;
+      }
+    }
+    return state.isEmpty();
   }
 
   /** Appends a tombstone if the partition has an offset. */

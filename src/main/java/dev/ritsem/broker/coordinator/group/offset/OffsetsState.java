@@ -6,6 +6,7 @@ import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
 import dev.ritsem.broker.coordinator.group.record.CommittedOffset;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent;
 import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetCommitted;
+import dev.ritsem.broker.coordinator.group.record.RepeatedGroupId;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +22,27 @@ import org.jspecify.annotations.Nullable;
  * @param nextOrder the number of the next commit. If a transaction commits after an ordinary
  *     commit, the offset that was written later wins
  * @param heapBytes about what all offsets take
+ * @param idBytes what each offset is charged for the group ID in its key
  */
 record OffsetsState(
     PersistentMap<TopicPartition, Entry> committed,
     PersistentMap<Long, Transaction> open,
     PersistentMap<TopicPartition, PersistentMap<Long, Long>> producers,
     long nextOrder,
-    long heapBytes) {
+    long heapBytes,
+    int idBytes) {
   /** The objects of an offset, without its texts. */
   private static final int ENTRY_BYTES = 220;
 
-  static final OffsetsState EMPTY =
-      new OffsetsState(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), 0L, 0L);
+  static OffsetsState empty(String groupId) {
+    return new OffsetsState(
+        PersistentMap.empty(),
+        PersistentMap.empty(),
+        PersistentMap.empty(),
+        0L,
+        0L,
+        RepeatedGroupId.chargedBytes(groupId));
+  }
 
   /** The offset of one partition and the number of its commit. */
   record Entry(TopicPartition partition, CommittedOffset offset, long order) {}
@@ -57,6 +67,13 @@ record OffsetsState(
 
   boolean isEmpty() {
     return committed.size() == 0 && open.size() == 0;
+  }
+
+  /** A partition with an offset, committed or in an open transaction. Must not be empty. */
+  TopicPartition firstPartition() {
+    PersistentMap<TopicPartition, Entry> offsets =
+        committed.size() > 0 ? committed : open.values().iterator().next().offsets();
+    return offsets.values().iterator().next().partition();
   }
 
   /** Whether an open transaction has an offset for the partition. */
@@ -88,12 +105,12 @@ record OffsetsState(
     return transaction == null ? PersistentMap.empty() : transaction.offsets();
   }
 
-  private static long bytesOf(@Nullable Entry entry) {
+  private long bytesOf(@Nullable Entry entry) {
     return entry == null ? 0 : bytesOf(entry.partition(), entry.offset().metadata());
   }
 
-  private static long bytesOf(TopicPartition partition, String metadata) {
-    return ENTRY_BYTES + partition.topic().length() + HeapSize.of(metadata);
+  private long bytesOf(TopicPartition partition, String metadata) {
+    return ENTRY_BYTES + idBytes + partition.topic().length() + HeapSize.of(metadata);
   }
 
   OffsetsState after(OffsetEvent event, long producerId) {
@@ -105,13 +122,14 @@ record OffsetsState(
     PersistentMap<TopicPartition, Entry> offsets =
         offsetsOf(producerId).put(partition, new Entry(partition, commit.committed(), nextOrder));
     return producerId == CoordinatorStateMachine.NO_PRODUCER
-        ? new OffsetsState(offsets, open, producers, nextOrder + 1, bytes)
+        ? new OffsetsState(offsets, open, producers, nextOrder + 1, bytes, idBytes)
         : new OffsetsState(
             committed,
             open.put(producerId, new Transaction(offsets)),
             producers.put(partition, producersOf(partition).put(producerId, producerId)),
             nextOrder + 1,
-            bytes);
+            bytes,
+            idBytes);
   }
 
   /** The state after a transaction committed or aborted. */
@@ -134,7 +152,7 @@ record OffsetsState(
               ? index.remove(entry.partition())
               : index.put(entry.partition(), others);
     }
-    return new OffsetsState(counting, open.remove(producerId), index, nextOrder, bytes);
+    return new OffsetsState(counting, open.remove(producerId), index, nextOrder, bytes, idBytes);
   }
 
   /** A tombstone also removes the partition's offsets in open transactions. */
@@ -150,6 +168,11 @@ record OffsetsState(
               : stillOpen.put(producerId, new Transaction(rest));
     }
     return new OffsetsState(
-        committed.remove(partition), stillOpen, producers.remove(partition), nextOrder, bytes);
+        committed.remove(partition),
+        stillOpen,
+        producers.remove(partition),
+        nextOrder,
+        bytes,
+        idBytes);
   }
 }

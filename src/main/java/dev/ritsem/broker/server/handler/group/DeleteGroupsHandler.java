@@ -2,7 +2,6 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.group.GroupCoordinator;
-import dev.ritsem.broker.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
@@ -66,7 +65,7 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
                 .thenAccept(
                     error -> {
                       if (error == ErrorCode.NONE) {
-                        groups.tell(new DeleteGroup(part.id(), result));
+                        new BatchedGroupDeletion(part.id(), groups::tell, result).next();
                       } else {
                         result.refuse(error, null);
                       }

@@ -64,9 +64,7 @@ public final class ConditionalBatch {
    */
   public static ConditionalBatch of(
       ValidatedBatches batches, long heldBytesMax, boolean isErasable) {
-    if (batches.recordCount() > KeySequences.BATCH_RECORDS_MAX) {
-      throw tooLarge("%s records".formatted(KeySequences.BATCH_RECORDS_MAX));
-    }
+    checkRecordCount(batches);
     ConditionalBatch conditions = new ConditionalBatch();
     for (RecordBatch batch : BatchIterator.over(batches.buffer())) {
       if (!batch.isControl()) {
@@ -74,6 +72,13 @@ public final class ConditionalBatch {
       }
     }
     return conditions;
+  }
+
+  /** Rejects a batch with too many records, without reading them. */
+  static void checkRecordCount(ValidatedBatches batches) {
+    if (batches.recordCount() > KeySequences.BATCH_RECORDS_MAX) {
+      throw tooLarge("%s records".formatted(KeySequences.BATCH_RECORDS_MAX));
+    }
   }
 
   private void add(RecordBatch batch, long heldBytesMax, boolean isErasable) {

@@ -29,6 +29,12 @@ final class KeyIndexRole implements RoleExtension {
   /** Null at a follower. */
   private final @Nullable KeyedLeader leader;
 
+  /**
+   * Whether an append has used up a slice, so that the next ones wait for a wake-up. A log that has
+   * just opened gets all appends that waited for it in one message.
+   */
+  private boolean isYielding;
+
   KeyIndexRole(ReplicaExtension.Context context, KeyIndexMemory memory, Executor threads) {
     Log log = context.log();
     LeaderRole leading = context.leader();
@@ -54,7 +60,14 @@ final class KeyIndexRole implements RoleExtension {
   @Override
   public boolean takes(PendingAppend append) {
     Objects.requireNonNull(leader).add(append);
-    proceed();
+    if (!isYielding) {
+      long begunNanos = context.clock().nanoTime();
+      proceed();
+      if (context.clock().nanoTime() - begunNanos >= KeyedLeader.SLICE_NANOS) {
+        isYielding = true;
+        context.wake().run();
+      }
+    }
     return true;
   }
 
@@ -74,9 +87,10 @@ final class KeyIndexRole implements RoleExtension {
 
   @Override
   public void proceed() {
+    isYielding = false;
     if (leader != null) {
       leader.proceed();
-      if (leader.canDecide()) {
+      if (leader.hasWork()) {
         context.wake().run();
       }
       if (leader.hasQueuedAppends()) {

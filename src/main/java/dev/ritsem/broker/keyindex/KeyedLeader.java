@@ -43,8 +43,8 @@ final class KeyedLeader {
   /** Bounds both the records that wait here and the uncommitted ones. */
   static final int PENDING_RECORDS_MAX = 4 * KeySequences.BATCH_RECORDS_MAX;
 
-  /** An append may roll a segment, and the owner's thread serves others too. */
-  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  /** A batch may inflate a lot or roll a segment, and the owner's thread serves others too. */
+  static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final Log log;
   private final LeaderRole leader;
@@ -63,6 +63,11 @@ final class KeyedLeader {
   private int cachedPeak;
 
   private final Deque<Queued> queue = Shrinking.deque();
+
+  /** The appends behind the queue, whose conditions have not been read yet. */
+  private final Deque<Arrival> unread = Shrinking.deque();
+
+  /** Includes the unread ones. */
   private int queuedRecords;
 
   /** While there is one, nothing is appended or evicted, so its result stays true. */
@@ -77,6 +82,8 @@ final class KeyedLeader {
    * @param endOffset the high watermark at which it is committed
    */
   private record Last(long sequence, long endOffset) {}
+
+  private record Arrival(PendingAppend append, long sinceNanos) {}
 
   private record Queued(PendingAppend append, ConditionalBatch conditions, long sinceNanos) {}
 
@@ -117,7 +124,7 @@ final class KeyedLeader {
     }
   }
 
-  /** Queues or rejects an append; {@link #proceed} follows. */
+  /** Queues or refuses an append without reading its records; {@link #proceed} follows. */
   void add(PendingAppend append) {
     try {
       if (append.request().acks() != AppendRequest.ACKS_ALL) {
@@ -126,21 +133,14 @@ final class KeyedLeader {
             "A topic with %s=true requires acks=all".formatted(KeySequences.TOPIC_CONFIG));
       }
       leader.checkCanCommit();
-      ConditionalBatch conditions =
-          ConditionalBatch.of(append.request().batches(), batchBytesMax, log.config().erases());
-      if (conditions.erases() && !log.config().erases()) {
-        throw new BatchRejected(
-            ErrorCode.INVALID_RECORD,
-            "Records can be erased only in a topic that was created with "
-                + KeySequences.ERASURE_CONFIG);
-      }
+      ConditionalBatch.checkRecordCount(append.request().batches());
       int records = append.request().batches().recordCount();
       if (queuedRecords >= PENDING_RECORDS_MAX
           || !appendMemory.growTo(pendingRecords() + records)) {
         throw new WireException(
             ErrorCode.NOT_ENOUGH_REPLICAS, "Too many conditional appends are pending");
       }
-      queue.add(new Queued(append, conditions, clock.nanoTime()));
+      unread.add(new Arrival(append, clock.nanoTime()));
       queuedRecords += records;
     } catch (BatchRejected rejection) {
       LeaderRole.answer(append.listener(), AppendResult.rejected(rejection, null));
@@ -149,29 +149,60 @@ final class KeyedLeader {
     }
   }
 
-  boolean hasQueuedAppends() {
-    return !queue.isEmpty();
+  private void readFirst() {
+    Arrival first = unread.element();
+    PendingAppend append = first.append();
+    try {
+      ConditionalBatch conditions =
+          ConditionalBatch.of(append.request().batches(), batchBytesMax, log.config().erases());
+      if (conditions.erases() && !log.config().erases()) {
+        throw new BatchRejected(
+            ErrorCode.INVALID_RECORD,
+            "Records can be erased only in a topic that was created with "
+                + KeySequences.ERASURE_CONFIG);
+      }
+      queue.add(new Queued(unread.remove().append(), conditions, first.sinceNanos()));
+    } catch (BatchRejected rejection) {
+      LeaderRole.answer(removeUnread().listener(), AppendResult.rejected(rejection, null));
+    } catch (WireException refusal) {
+      refuse(removeUnread(), refusal.error(), refusal.getMessage());
+    }
   }
 
-  /** Whether {@link #proceed} would decide an append or free memory. */
+  boolean hasQueuedAppends() {
+    return !queue.isEmpty() || !unread.isEmpty();
+  }
+
+  /** Whether {@link #proceed} would read or decide an append, or free memory. */
   boolean canProceed() {
-    return canDecide() || (lookup == null && appendMemory.surplusOver(pendingRecords()) > 0);
+    return hasWork() || (lookup == null && appendMemory.surplusOver(pendingRecords()) > 0);
+  }
+
+  /** Whether an append can be read or decided. */
+  boolean hasWork() {
+    return !unread.isEmpty() || canDecide();
   }
 
   /** Whether the first queued append waits for nothing. */
-  boolean canDecide() {
+  private boolean canDecide() {
     return lookup == null
         && !queue.isEmpty()
         && log.highWatermark() >= Math.max(awaitedOffset, leader.epochStart())
         && uncommittedRecords() < PENDING_RECORDS_MAX;
   }
 
-  /** Decides queued appends for a slice of time. Must be called again if it {@link #canDecide}. */
+  /** Reads and decides appends for a slice of time. Must be called again if it {@link #hasWork}. */
   void proceed() {
     if (lookup != null && lookup.sequences().isDone()) {
       finish(lookup);
     }
     long begunNanos = clock.nanoTime();
+    while (!unread.isEmpty()) {
+      readFirst();
+      if (clock.nanoTime() - begunNanos >= SLICE_NANOS) {
+        break;
+      }
+    }
     while (canDecide()) {
       if (cached.keySet().containsAll(queue.element().conditions().advances().keySet())) {
         decideFirst();
@@ -318,6 +349,15 @@ final class KeyedLeader {
     while (!queue.isEmpty()) {
       refuse(removeFirst().append(), error, message);
     }
+    while (!unread.isEmpty()) {
+      refuse(removeUnread(), error, message);
+    }
+  }
+
+  private PendingAppend removeUnread() {
+    PendingAppend first = unread.remove().append();
+    queuedRecords -= first.request().batches().recordCount();
+    return first;
   }
 
   private Queued removeFirst() {

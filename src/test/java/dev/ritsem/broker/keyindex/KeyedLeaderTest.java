@@ -48,6 +48,7 @@ import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -143,6 +144,62 @@ class KeyedLeaderTest {
       assertThat(log.view().logEndOffset()).isEqualTo(appended);
     }
     assertThat(wakes).isEmpty();
+  }
+
+  /** A log that has just opened gets all appends that waited for it in one message. */
+  @Test
+  void slowBatchesThatArriveTogetherAreReadInSeveralMessages() {
+    Queue<Boolean> wakes = new ArrayDeque<>();
+    KeyIndexRole role =
+        new KeyIndexRole(
+            new ReplicaExtension.Context(
+                log, leader, clock, blockingIo::add, () -> wakes.add(true), delay -> {}),
+            memory,
+            blockingIo::add);
+    List<ErrorCode> errors = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      ByteBuffer malformed = KeyedBatches.of(0, List.of(new Numbered("a", 0)));
+      role.takes(
+          new SlowAppend(
+              new AppendRequest(
+                  KeyedBatches.validated(malformed), AppendRequest.ACKS_ALL, TIMEOUT_MS),
+              result -> {
+                errors.add(result.error());
+                clock.advanceMs(10);
+              },
+              clock));
+    }
+
+    for (int read = 1; read < 3; read++) {
+      assertThat(errors).hasSize(read);
+      assertThat(role.isBusy()).isTrue();
+      assertThat(wakes).isNotEmpty();
+      wakes.clear();
+      role.proceed();
+    }
+    role.end(ErrorCode.NOT_LEADER_OR_FOLLOWER, "ended");
+    assertThat(errors).hasSize(4).endsWith(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  @Test
+  void aBatchWithoutMemoryIsNotRead() {
+    useSmallestHeap();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    Numbered malformed = new Numbered("a", 0);
+
+    add(KeyedBatches.of(0, Collections.nCopies(KeyIndexMemory.GUARANTEED_ENTRIES + 1, malformed)));
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+  }
+
+  @Test
+  void aMalformedBatchReturnsItsMemory() {
+    useSmallestHeap();
+
+    add(KeyedBatches.of(0, Collections.nCopies(1_000, new Numbered("a", 0))));
+
+    assertThat(errorsOf(answers.next())).isNotEmpty();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
   }
 
   private record SlowAppend(

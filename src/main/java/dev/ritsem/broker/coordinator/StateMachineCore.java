@@ -14,7 +14,7 @@ import dev.ritsem.broker.replication.role.VerificationGuard;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +40,12 @@ final class StateMachineCore<
 
   /**
    * The most that one decision may append. Each key repeats the entity's id, so a short request can
-   * ask for gigabytes.
+   * ask for gigabytes. A larger decision is refused like one that is too large for the log.
    */
   static final long DECISION_BYTES_MAX = CoordinatorEventFormat.RECORD_BYTES_MAX;
+
+  /** A timer whose decision has failed or was too large does not run again for this long. */
+  private static final long FAILED_TIMER_PAUSE_MS = 5_000;
 
   /** So much growth in one decision counts as use of an entity, not as new state. */
   private static final long SMALL_STEP_BYTES = 64 * 1024;
@@ -279,8 +282,9 @@ final class StateMachineCore<
       }
 
       // An earlier timer may have postponed it.
-      if (timers.fires(timer, nowMs)) {
-        call(null, output -> machine.timer(timer, clock.nowMs(), output));
+      if (timers.fires(timer, nowMs)
+          && !call(null, output -> machine.timer(timer, clock.nowMs(), output))) {
+        timers.pause(timer, monotonicMs() + FAILED_TIMER_PAUSE_MS);
       }
     }
     timers.recount();
@@ -396,14 +400,21 @@ final class StateMachineCore<
     return open.isEmpty() && machine.isEmpty();
   }
 
-  private void call(@Nullable Q request, Consumer<StateMachineOutput<E>> decision) {
+  /** Returns whether the decision was accepted; the log may still refuse it. */
+  private boolean call(@Nullable Q request, Consumer<StateMachineOutput<E>> decision) {
     Decision output = new Decision(request);
+    boolean isAccepted = false;
     try {
       decision.accept(output);
-      if (request == null || !output.hasOutgrownBudget()) {
+      if (output.isTooLarge()) {
+        logger.warn("{}: a change is too large for the log; taking it back", entityId);
+        // At once, so that it takes no later decision with it, such as the removal of a member.
+        takeBack(output, ErrorCode.UNKNOWN_SERVER_ERROR);
+      } else if (request == null || !output.hasOutgrownBudget()) {
         output.complete();
+        isAccepted = true;
       } else if (output.hasAppended()) {
-        takeBack(output);
+        takeBack(output, ErrorCode.COORDINATOR_NOT_AVAILABLE);
       } else {
         // A rollback would keep what is not logged.
         logger.warn("{}: no memory for a request; restoring the state from the log", entityId);
@@ -421,17 +432,17 @@ final class StateMachineCore<
       restart(request, output, fault);
     }
     charge();
+    return isAccepted;
   }
 
   /** Treats a decision like a write that the log has refused. */
-  private void takeBack(Decision refused) {
+  private void takeBack(Decision refused, ErrorCode error) {
     Decision output = new Decision(null);
     // The client retries, and must not keep the sessions of dead members alive that way.
     output.keepsTimers = true;
-    machine.rollBack(
-        refused.savepoint(), ErrorCode.COORDINATOR_NOT_AVAILABLE, clock.nowMs(), output);
+    machine.rollBack(refused.savepoint(), error, clock.nowMs(), output);
     output.complete();
-    refused.answers.forEach(answer -> answer.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    refused.answers.forEach(answer -> answer.fail(error));
   }
 
   private void restart(@Nullable Q request, Decision failed, Throwable fault) {
@@ -443,6 +454,8 @@ final class StateMachineCore<
   private void restore(@Nullable Q request, Decision failed, ErrorCode error) {
     Object before = failed.savepoint();
     M broken = machine;
+    // A timer or a change of topics may fail again and again, and sessions must still end.
+    Map<String, Long> deadlines = request == null ? timers.deadlinesMs() : Map.of();
     timers.clear();
     if (request != null) {
       guarded(() -> request.refuse(error, null));
@@ -453,7 +466,22 @@ final class StateMachineCore<
     Decision output = new Decision(null);
     machine.rollBack(before, error, clock.nowMs(), output);
     machine.loaded(clock.nowMs(), output);
-    machine.topicsChanged(image, clock.nowMs(), output);
+    output.complete();
+    showTopicsAfterRestore();
+    deadlines.forEach(timers::advance);
+  }
+
+  /** The topics may be what has failed. A reload of the partition would only show them again. */
+  private void showTopicsAfterRestore() {
+    Decision output = new Decision(null);
+    try {
+      machine.topicsChanged(image, clock.nowMs(), output);
+    } catch (RuntimeException fault) {
+      logger.error(
+          "{}: failed to follow the topics; waiting for their next change", entityId, fault);
+      takeBack(output, ErrorCode.UNKNOWN_SERVER_ERROR);
+      return;
+    }
     output.complete();
   }
 
@@ -551,25 +579,19 @@ final class StateMachineCore<
         noteUser();
         bytesBefore = machine.heapBytes();
         savepoint = machine.savepoint();
-        writeBytesMax = writes.writeBytesMax();
+        writeBytesMax = Math.min(DECISION_BYTES_MAX, writes.writeBytesMax());
         producerId = ofProducer;
         producerEpoch = epoch;
         guard = verified;
       } else if (producerId != ofProducer || producerEpoch != epoch) {
         throw new IllegalStateException("a single decision cannot append to two transactions");
       }
-      Entry entry = new Entry(format.key(event), format.value(event));
-      bytes += entry.sizeInBytes();
-      if (bytes > DECISION_BYTES_MAX) {
-        throw new IllegalStateException(
-            String.format(
-                Locale.ROOT,
-                "a single decision cannot append more than %,d bytes",
-                DECISION_BYTES_MAX));
-      }
-      if (bytes <= writeBytesMax) {
+      if (!isTooLarge()) {
+        Entry entry = new Entry(format.key(event), format.value(event));
+        bytes += entry.sizeInBytes();
         entries.add(entry);
-      } else {
+      }
+      if (isTooLarge()) {
         entries.clear();
       }
       machine.replay(event, ofProducer);
@@ -620,7 +642,11 @@ final class StateMachineCore<
     }
 
     boolean hasAppended() {
-      return !entries.isEmpty() || bytes > writeBytesMax;
+      return !entries.isEmpty() || isTooLarge();
+    }
+
+    boolean isTooLarge() {
+      return bytes > writeBytesMax;
     }
 
     private PendingWrite write() {
@@ -637,7 +663,7 @@ final class StateMachineCore<
     }
 
     private ErrorCode refusal() {
-      if (bytes > writeBytesMax) {
+      if (isTooLarge()) {
         return ErrorCode.RECORD_LIST_TOO_LARGE;
       }
       return client == null || writes.hasRoomFor(account(), bytes)

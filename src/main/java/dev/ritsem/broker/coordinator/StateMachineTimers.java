@@ -4,6 +4,8 @@ import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Shrinking;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -20,6 +22,9 @@ final class StateMachineTimers {
 
   private final Map<String, Deadline> deadlines = Shrinking.map();
 
+  /** The earliest deadlines of paused timers, whether they are set or not. */
+  private Map<String, Long> pausedUntilMs = Map.of();
+
   /** Lower bound of all deadlines; may be too early after a timer was postponed or cancelled. */
   private long boundMs = NEVER;
 
@@ -31,7 +36,9 @@ final class StateMachineTimers {
    */
   private record Deadline(String timer, long atMs, long order) {}
 
-  void schedule(String timer, long atMs) {
+  void schedule(String timer, long wantedMs) {
+    Long earliestMs = pausedUntilMs.isEmpty() ? null : pausedUntilMs.get(timer);
+    long atMs = earliestMs == null ? wantedMs : Math.max(wantedMs, earliestMs);
     Deadline known = deadlines.get(timer);
     // The map keeps its first copy of the name, which may be long.
     deadlines.put(timer, new Deadline(known == null ? timer : known.timer(), atMs, scheduled++));
@@ -39,6 +46,35 @@ final class StateMachineTimers {
     if (known == null) {
       heapBytes += bytesOf(timer);
     }
+  }
+
+  /** The timer is not due before that time, however it is set, also after {@link #clear}. */
+  void pause(String timer, long untilMs) {
+    if (pausedUntilMs.isEmpty()) {
+      pausedUntilMs = new HashMap<>();
+    }
+    pausedUntilMs.put(timer, untilMs);
+    Deadline known = deadlines.get(timer);
+    if (known != null) {
+      schedule(timer, known.atMs());
+    }
+  }
+
+  /** Moves the timer to that time, if it is set for a later one. */
+  void advance(String timer, long atMs) {
+    Deadline known = deadlines.get(timer);
+    if (known != null && atMs < known.atMs()) {
+      schedule(timer, atMs);
+    }
+  }
+
+  /** A copy of the deadlines, in the order in which they were set. */
+  Map<String, Long> deadlinesMs() {
+    Map<String, Long> copy = new LinkedHashMap<>();
+    deadlines.values().stream()
+        .sorted(Comparator.comparingLong(Deadline::order))
+        .forEach(deadline -> copy.put(deadline.timer(), deadline.atMs()));
+    return copy;
   }
 
   boolean isSet(String timer) {
@@ -93,6 +129,9 @@ final class StateMachineTimers {
 
   /** The due timers in order; does not remove them. */
   List<String> due(long nowMs) {
+    if (!pausedUntilMs.isEmpty()) {
+      pausedUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
+    }
     List<Deadline> due = new ArrayList<>();
     for (Deadline deadline : deadlines.values()) {
       if (deadline.atMs() <= nowMs) {

@@ -335,7 +335,7 @@ public final class GroupOffsets {
    * @return whether none is left
    */
   public boolean removeBatch(StateMachineOutput<GroupEvent> output) {
-    long keyBytes = RepeatedGroupId.storedBytes(groupId) + REST_OF_KEY_BYTES;
+    long keyBytes = (long) RepeatedGroupId.storedBytes(groupId) + REST_OF_KEY_BYTES;
     while (!state.isEmpty()) {
       remove(state.firstPartition(), output);
       if (!output.fitsBatch(LAST_TOMBSTONES, LAST_TOMBSTONES * keyBytes)) {

@@ -9,20 +9,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deletes a group whose tombstones may need several batches. Each is a request of the client's
  * account, sent when the one before is committed.
+ *
+ * @param batch the number of the next one, from 1
  */
 record BatchedGroupDeletion(
-    String groupId, Consumer<DeleteGroup> coordinator, ResponseCallback<ErrorCode> client)
+    String groupId,
+    Consumer<DeleteGroup> coordinator,
+    ResponseCallback<ErrorCode> client,
+    int batch)
     implements ResponseCallback<ErrorCode> {
+  /** Commits may add offsets as fast as they are removed. After so many, the client must retry. */
+  static final int BATCHES_MAX = 100;
+
+  BatchedGroupDeletion(
+      String groupId, Consumer<DeleteGroup> coordinator, ResponseCallback<ErrorCode> client) {
+    this(groupId, coordinator, client, 1);
+  }
+
   void next() {
     coordinator.accept(new DeleteGroup(groupId, this));
   }
 
   @Override
   public void send(ErrorCode result) {
-    if (result == DeleteGroup.UNFINISHED) {
-      next();
-    } else {
+    if (result != DeleteGroup.UNFINISHED) {
       client.send(result);
+    } else if (batch < BATCHES_MAX) {
+      new BatchedGroupDeletion(groupId, coordinator, client, batch + 1).next();
+    } else {
+      client.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, null);
     }
   }
 

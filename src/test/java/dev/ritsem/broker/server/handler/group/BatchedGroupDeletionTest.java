@@ -26,6 +26,17 @@ class BatchedGroupDeletionTest {
   }
 
   @Test
+  void aGroupThatKeepsGrowingGetsARetriableError() {
+    new BatchedGroupDeletion("g", sent::add, client).next();
+    for (int i = 0; i < BatchedGroupDeletion.BATCHES_MAX; i++) {
+      sent.remove().reply().send(DeleteGroup.UNFINISHED);
+    }
+
+    assertThat(client.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
   void aCoordinatorThatLoadsIsNotAskedAgain() {
     new BatchedGroupDeletion("g", sent::add, client).next();
     sent.remove().reply().refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, null);

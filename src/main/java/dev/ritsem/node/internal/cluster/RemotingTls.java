@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -229,8 +228,11 @@ public final class RemotingTls implements SSLEngineProvider {
 
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {
-    return Objects.requireNonNull(handshakes)
-        .begin(accepting.engine(hostname, port), acceptsPlaintext);
+    SSLEngine engine = accepting.engine(hostname, port);
+    UnfinishedHandshakes unfinished = handshakes;
+    return unfinished == null
+        ? OptionalTlsEngine.accepting(engine, acceptsPlaintext, bytes -> {})
+        : unfinished.begin(engine, acceptsPlaintext);
   }
 
   @Override

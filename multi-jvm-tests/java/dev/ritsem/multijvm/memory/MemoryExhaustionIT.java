@@ -186,7 +186,9 @@ class MemoryExhaustionIT {
 
   /** The first step has no body, for which a route that takes none could be refused. */
   private static List<Flood.Step> largeBodies(String route, String cluster, Set<String> answered) {
-    String request = filledIn(route.replace("{cluster}", cluster));
+    // While a poll waits, the attacker's newer connections would displace its own.
+    String query = route.endsWith("{instance}/records") ? "?timeout=0" : "";
+    String request = filledIn(route.replace("{cluster}", cluster)) + query;
     return Stream.concat(Stream.of(""), HttpFloods.LARGE_BODIES.stream())
         .limit(route.startsWith("P") ? Long.MAX_VALUE : 2)
         .<Flood.Step>map(

@@ -421,7 +421,8 @@ final class KafkaFloods {
 
   /** Short names, which take the most room once they are parsed. */
   private static void subscribe(Attacker attacker) throws IOException {
-    long first = attacker.number() * 100_000;
+    // With the numbers that earlier tests have left, the names would exceed a member's 1 MB.
+    long first = (attacker.number() % 10_000) * 100_000;
     ByteBuffer names =
         ConsumerProtocol.serializeSubscription(
             new Subscription(each(100_000, i -> Long.toString(first + i, Character.MAX_RADIX))));

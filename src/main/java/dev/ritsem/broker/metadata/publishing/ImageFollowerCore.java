@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The core of {@link ImageFollower}: assembles a broker's image from the parts that the controller
- * sends. Only the response to the newest fetch is accepted. After an invalid transfer the whole
+ * sends. A fetch may be repeated, and the first response to any of the repetitions counts: a slow
+ * controller would never respond to the newest one in time. After an invalid transfer the whole
  * image is fetched.
  *
  * <p>The image's version never decreases.
@@ -20,8 +21,8 @@ final class ImageFollowerCore {
   private ClusterImage image;
   private long number;
 
-  /** Whether the newest fetch is pending; further responses to it are duplicates. */
-  private boolean pending;
+  /** The fetches up to this number have had their response; all later ones ask for the same. */
+  private long answeredNumber;
 
   /** Whether to fetch a whole image, because the last transfer was invalid. */
   private boolean wholeNeeded;
@@ -49,19 +50,18 @@ final class ImageFollowerCore {
     return image;
   }
 
-  /** Creates the next fetch; responses to earlier ones are then ignored. */
+  /** Creates the next fetch, or repeats the pending one. */
   Fetch fetch() {
     number++;
-    pending = true;
     long version = wholeNeeded ? 0 : image.version();
     return partial == null
         ? new Fetch(number, version, 0, 0)
         : new Fetch(number, version, partial.to(), partial.received());
   }
 
-  /** Whether this is the first response to the newest fetch. */
+  /** Whether this is the first response to the pending fetch. */
   boolean isExpected(ImageTransferPart part) {
-    return pending && part.number() == number;
+    return part.number() > answeredNumber && part.number() <= number;
   }
 
   /**
@@ -75,7 +75,7 @@ final class ImageFollowerCore {
     if (!isExpected(part)) {
       return Optional.empty();
     }
-    pending = false;
+    answeredNumber = number;
     PartialTransfer now = append(part);
     if (now.bytes().hasRemaining()) {
       partial = now;

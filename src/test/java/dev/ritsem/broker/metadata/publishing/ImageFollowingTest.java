@@ -50,6 +50,22 @@ class ImageFollowingTest {
   }
 
   @Test
+  void aResponseCountsAlthoughItsFetchWasRepeatedMeanwhile() throws IOException {
+    feed.recovered(clusterOf(1, 2, 3).apply(topic("large", 60_000)));
+    ImageFollowerCore follower = new ImageFollowerCore(ClusterImage.EMPTY);
+
+    for (int part = 0; part < 20 && follower.image().version() == 0; part++) {
+      ImageTransferPart slow = answer(follower.fetch());
+      ImageTransferPart repeated = answer(follower.fetch());
+      follower.fetch();
+      follower.take(slow);
+      assertThat(follower.isExpected(repeated)).isFalse();
+    }
+
+    assertThat(follower.image().equals(feed.image())).isTrue();
+  }
+
+  @Test
   void sendsNothingToAnUpToDateFollower() {
     feed.recovered(clusterOf(1));
     ClusterImage ahead = feed.image().apply(topic("x", 1));

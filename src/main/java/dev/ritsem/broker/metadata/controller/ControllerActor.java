@@ -117,10 +117,15 @@ public final class ControllerActor
     }
 
     /** Whether it is a client's request for a decision; the quorum responds to its own. */
-    boolean waitsForTurn() {
+    public boolean waitsForTurn() {
       return client != null
           && !client.startsWith(NODE_PREFIX)
           && !(request instanceof DescribeQuorum || request instanceof ChangeVoters);
+    }
+
+    /** Responds with an error. Nothing has changed, so the sender has no image to wait for. */
+    public void refuse(ErrorCode error, String why) {
+      replyTo.tell(new ControllerReply<>(request.getClass(), error, why, 0, null));
     }
   }
 

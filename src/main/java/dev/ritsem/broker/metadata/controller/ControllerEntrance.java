@@ -43,7 +43,7 @@ public final class ControllerEntrance {
       return true;
     }
     String why = "Too many requests of clients wait for the controller; try again later.";
-    refuse(ask, ErrorCode.THROTTLING_QUOTA_EXCEEDED, why);
+    ask.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, why);
     return false;
   }
 
@@ -95,14 +95,9 @@ public final class ControllerEntrance {
         TypedActorContext<Command> context, Command command, ReceiveTarget<Command> target) {
       if (command instanceof DropOverdue) {
         String why = "The controller was too busy for this request; nothing was changed.";
-        waiting.removeOverdue().forEach(ask -> refuse(ask, ErrorCode.REQUEST_TIMED_OUT, why));
+        waiting.removeOverdue().forEach(ask -> ask.refuse(ErrorCode.REQUEST_TIMED_OUT, why));
       }
       return target.apply(context, command);
     }
-  }
-
-  /** Nothing has changed, so the sender has no version of the image to wait for. */
-  private static <R> void refuse(Ask<R> ask, ErrorCode error, String why) {
-    ask.replyTo().tell(new ControllerReply<>(ask.request().getClass(), error, why, 0, null));
   }
 }

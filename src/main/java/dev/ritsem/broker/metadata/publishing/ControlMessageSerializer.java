@@ -158,7 +158,10 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
       if (message instanceof ControllerReply<?> reply) {
         return toBinary(withoutValue(reply));
       } else if (message instanceof ControllerActor.Ask<?> ask) {
-        refuse(ask);
+        // Only here is it known that a request leaves its node, whose client would wait in vain.
+        ask.refuse(
+            ErrorCode.POLICY_VIOLATION,
+            "The request is too large to be passed on to the controller; send it in parts.");
       }
       throw new UncheckedIOException(e);
     } catch (IOException e) {
@@ -174,15 +177,6 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
             format.write(message, to);
           }
         });
-  }
-
-  /** Only here is it known that a request leaves its node, whose client would wait in vain. */
-  private static <R> void refuse(ControllerActor.Ask<R> ask) {
-    String why = "The request is too large to be passed on to the controller; send it in parts.";
-    ask.replyTo()
-        .tell(
-            new ControllerReply<>(
-                ask.request().getClass(), ErrorCode.POLICY_VIOLATION, why, 0, null));
   }
 
   private static ControllerReply<?> withoutValue(ControllerReply<?> reply) {

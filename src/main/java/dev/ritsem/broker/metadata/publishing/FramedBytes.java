@@ -6,6 +6,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -49,7 +50,7 @@ final class FramedBytes {
       bytes.reset();
       content.writeTo(
           new LimitedOutput(
-              new GZIPOutputStream(new LimitedOutput(bytes, BYTES_MAX)), INFLATED_BYTES_MAX));
+              new QuickGzipOutput(new LimitedOutput(bytes, BYTES_MAX)), INFLATED_BYTES_MAX));
     }
     return bytes.toByteArray();
   }
@@ -68,6 +69,14 @@ final class FramedBytes {
       inflated.transferTo(new LimitedOutput(content, INFLATED_BYTES_MAX));
     }
     return content.toByteArray();
+  }
+
+  /** Every other message to the same node waits meanwhile. */
+  private static final class QuickGzipOutput extends GZIPOutputStream {
+    QuickGzipOutput(OutputStream target) throws IOException {
+      super(target);
+      def.setLevel(Deflater.BEST_SPEED);
+    }
   }
 
   private static final class LimitedOutput extends FilterOutputStream {

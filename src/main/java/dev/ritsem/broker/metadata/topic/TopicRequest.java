@@ -38,6 +38,11 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
     @Override
     public void checkSize() {
       RequestLimits.checkEntries(topics);
+      RequestLimits.checkText(
+          topics.stream()
+              .map(TopicRef::name)
+              .mapToLong(name -> name == null ? 0 : name.length())
+              .sum());
     }
   }
 
@@ -48,6 +53,7 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
     @Override
     public void checkSize() {
       RequestLimits.checkEntries(topics);
+      RequestLimits.checkText(topics.stream().mapToLong(one -> one.topic().length()).sum());
     }
   }
 

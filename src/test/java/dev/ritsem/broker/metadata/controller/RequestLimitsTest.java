@@ -1,5 +1,6 @@
 package dev.ritsem.broker.metadata.controller;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
@@ -29,6 +30,22 @@ class RequestLimitsTest {
         new AlterTopicConfigs(tooMany(ConfigAlteration.incremental("a", List.of())), false));
     assertRefused(
         new AlterGroupConfigs(tooMany(new GroupConfigAlteration("a", List.of(), false)), false));
+  }
+
+  @Test
+  void namesThatNoTopicCanHaveCountAsText() {
+    String name = "n".repeat(32_000);
+
+    List<ControllerRequest<?>> requests =
+        List.of(
+            new DeleteTopics(Collections.nCopies(70, TopicRef.named(name)), null),
+            new CreatePartitions(
+                Collections.nCopies(70, NewPartitions.increaseTo(name, 2)), false, null));
+
+    assertThat(requests)
+        .allSatisfy(
+            request ->
+                assertThatThrownBy(request::checkSize).hasMessageContaining("excessively large"));
   }
 
   private static <T> List<T> tooMany(T entry) {

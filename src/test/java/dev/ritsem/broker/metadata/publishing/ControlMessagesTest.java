@@ -86,6 +86,7 @@ class ControlMessagesTest {
       Set.of(
           "Start",
           "ContinueWriting",
+          "Overdue",
           "ClientArrived",
           "ClientTurn",
           "DropOverdue",

@@ -217,8 +217,9 @@ public final class FairExecutor {
   }
 
   /**
-   * Runs a task, or sheds load if the target rejects it: the owner with the most waiting tasks
-   * loses its last one. If the target has a bounded queue, submit all tasks this way.
+   * Runs a task, or sheds load if the target rejects it: the owner, or prefix of topics, with the
+   * most waiting tasks loses its last one. If the target has a bounded queue, submit all tasks this
+   * way.
    *
    * @param onShed runs instead of the task if the task is shed, now or later
    */
@@ -249,9 +250,23 @@ public final class FairExecutor {
   }
 
   private synchronized Place removeLast() {
-    Place last = Collections.max(waiting.values(), Comparator.comparingInt(TreeSet::size)).last();
+    Place last = placesOfBusiest().last();
     boolean unused = remove(last);
     return last;
+  }
+
+  /** Topics count together by the prefixes of their names. */
+  private synchronized TreeSet<Place> placesOfBusiest() {
+    PrefixTurns<TreeSet<Place>> ofTopics = new PrefixTurns<>();
+    waiting.forEach(
+        (owner, places) -> {
+          if (owner instanceof TopicOwner topic) {
+            places.forEach(place -> ofTopics.add(topic.name(), places));
+          }
+        });
+    return ofTopics.isEmpty()
+        ? Collections.max(waiting.values(), Comparator.comparingInt(TreeSet::size))
+        : ofTopics.shed();
   }
 
   private void enter(Place place, Runnable task) {

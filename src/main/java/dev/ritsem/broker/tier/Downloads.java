@@ -1,6 +1,7 @@
 package dev.ritsem.broker.tier;
 
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.concurrent.TopicOwner;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.Histogram;
 import dev.ritsem.broker.tier.config.TierSettings;
@@ -13,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import org.apache.kafka.common.Uuid;
 
 /**
  * Starts downloads from the remote storage when the limit of bytes per second allows it. Those that
@@ -65,14 +65,14 @@ final class Downloads {
    *
    * @param refused gets the reason if too many wait
    */
-  void start(Uuid topic, int bytes, Runnable download, Consumer<IOException> refused) {
+  void start(String topic, int bytes, Runnable download, Consumer<IOException> refused) {
     long waitMs = limit.begin(bytes);
     if (waitMs > 0) {
       delay(waitMs, topic, bytes, download, refused);
       return;
     }
     queue.executeOrShed(
-        topic,
+        new TopicOwner(topic),
         () -> run(download),
         () -> refused.accept(new IOException("too many reads are waiting for remote storage")));
   }
@@ -116,7 +116,7 @@ final class Downloads {
   }
 
   private void delay(
-      long waitMs, Uuid topic, int bytes, Runnable download, Consumer<IOException> refused) {
+      long waitMs, String topic, int bytes, Runnable download, Consumer<IOException> refused) {
     if (delayed.incrementAndGet() > delayedMax) {
       delayed.decrementAndGet();
       refused.accept(

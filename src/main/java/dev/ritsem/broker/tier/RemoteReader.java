@@ -284,10 +284,11 @@ final class RemoteReader {
       return before;
     }
     Callbacks.onComplete(begun, (part, failure) -> underWay.remove(wanted, begun));
+    String topic = segment.topicIdPartition().topic();
     downloads.start(
-        segment.topicIdPartition().topicId(),
+        topic,
         Math.min(segment.segmentSizeInBytes(), RemoteBatchCache.PART_BYTES),
-        () -> run(wanted, begun, segment.topicIdPartition().topic(), load),
+        () -> run(wanted, begun, topic, load),
         begun::completeExceptionally);
     return begun;
   }

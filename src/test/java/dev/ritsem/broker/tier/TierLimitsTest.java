@@ -27,6 +27,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -68,9 +69,9 @@ class TierLimitsTest {
     List<Integer> started = new ArrayList<>();
     List<IOException> refused = new ArrayList<>();
     CompletableFuture<Void> second = new CompletableFuture<>();
-    downloads.start(TOPIC, 10, () -> started.add(1), refused::add);
-    downloads.start(TOPIC, 1, () -> second.complete(null), refused::add);
-    downloads.start(TOPIC, 1, () -> started.add(3), refused::add);
+    downloads.start("orders", 10, () -> started.add(1), refused::add);
+    downloads.start("orders", 1, () -> second.complete(null), refused::add);
+    downloads.start("orders", 1, () -> started.add(3), refused::add);
 
     assertThat(started).containsExactly(1);
     assertThat(refused).singleElement().asString().contains(FETCH_RATE);
@@ -79,9 +80,23 @@ class TierLimitsTest {
   }
 
   @Test
+  void downloadsOfManyTopicsWithOnePrefixDisplaceNoOthers() {
+    settings = Settings.defaults();
+    List<Runnable> threads = new ArrayList<>();
+    List<String> refused = new ArrayList<>();
+    Downloads downloads = new Downloads(threads::add, () -> 2, timer, limit, 5, clock);
+    List<String> topics = new ArrayList<>(List.of("mallory", "orders", "orders"));
+    IntStream.range(0, 30).forEach(i -> topics.add("mallory-" + i));
+
+    topics.forEach(topic -> downloads.start(topic, 0, () -> {}, why -> refused.add(topic)));
+
+    assertThat(refused).hasSize(27).doesNotContain("orders");
+  }
+
+  @Test
   void slowDownloadsLeaveAThreadForQuickOnesAndTheirQueueIsBounded() {
     settings = Settings.defaults();
-    Uuid quick = new Uuid(3, 4);
+    String quick = "quick";
     List<Runnable> threads = new ArrayList<>();
     List<IOException> refused = new ArrayList<>();
     Downloads downloads = new Downloads(threads::add, () -> 10, timer, limit, 5, clock);
@@ -89,11 +104,11 @@ class TierLimitsTest {
       downloads.start(quick, 0, () -> {}, refused::add);
       threads.remove(0).run();
     }
-    downloads.start(TOPIC, 0, () -> clock.advanceMs(1_000), refused::add);
+    downloads.start("orders", 0, () -> clock.advanceMs(1_000), refused::add);
     threads.remove(0).run();
 
     for (int i = 0; i < 20; i++) {
-      downloads.start(TOPIC, 0, () -> {}, refused::add);
+      downloads.start("orders", 0, () -> {}, refused::add);
     }
     assertThat(threads).hasSize(9);
     assertThat(refused).hasSize(6);

@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,7 +59,7 @@ public final class TopicPatterns implements TopicMatcher {
   private final long resultBytesMax;
 
   /** Members whose heartbeats wait for a match; later ones of the same member wait behind them. */
-  private final Map<Sender, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
+  private final Map<Sender, Line> waiting = new ConcurrentHashMap<>();
 
   /** The newest matches, all of the same topics. Used on the pattern thread, like those topics. */
   private final LruCache<String, List<String>> recent = new LruCache<>(RECENT_MAX);
@@ -72,6 +74,23 @@ public final class TopicPatterns implements TopicMatcher {
     @Override
     public int compareTo(Sender other) {
       return ORDER.compare(this, other);
+    }
+  }
+
+  private record Unsent(ConsumerHeartbeat heartbeat, CompletableFuture<ConsumerHeartbeat> ready) {}
+
+  /** The waiting heartbeats of a member. Changed only within an update of {@link #waiting}. */
+  private static final class Line {
+    private final Queue<Unsent> heartbeats = new ConcurrentLinkedQueue<>();
+
+    Line with(Unsent last) {
+      heartbeats.add(last);
+      return this;
+    }
+
+    @Nullable Line withoutFirst() {
+      heartbeats.remove();
+      return heartbeats.isEmpty() ? null : this;
     }
   }
 
@@ -111,19 +130,28 @@ public final class TopicPatterns implements TopicMatcher {
             ? CompletableFuture.completedStage(heartbeat)
             : match(heartbeat.reply().account(), regex, heartbeat.mayDescribe())
                 .thenApply(match -> charged(heartbeat, match));
-    CompletableFuture<Void> passedOn = new CompletableFuture<>();
-    CompletableFuture<Void> before = waiting.put(sender, passedOn);
-    Callbacks.onComplete(
-        (before == null ? ready : before.thenCombine(ready, (earlier, next) -> next)),
-        (next, fault) -> {
-          if (next == null) {
-            heartbeat.refuse(ErrorCode.UNKNOWN_SERVER_ERROR, null);
-          } else {
-            groups.accept(next);
-          }
-          waiting.remove(sender, passedOn);
-          passedOn.complete(null);
-        });
+    Unsent unsent = new Unsent(heartbeat, ready.toCompletableFuture());
+    Line alone = new Line();
+    if (waiting.compute(sender, (same, line) -> (line == null ? alone : line).with(unsent))
+        == alone) {
+      passOnInOrder(sender, alone);
+    }
+  }
+
+  /** A loop, because a chain of stages would recurse once for each heartbeat. */
+  private void passOnInOrder(Sender sender, Line line) {
+    do {
+      Unsent first = line.heartbeats.element();
+      if (!first.ready().isDone()) {
+        Callbacks.onComplete(first.ready(), (ready, fault) -> passOnInOrder(sender, line));
+        return;
+      }
+      if (first.ready().isCompletedExceptionally()) {
+        first.heartbeat().refuse(ErrorCode.UNKNOWN_SERVER_ERROR, null);
+      } else {
+        groups.accept(first.ready().join());
+      }
+    } while (waiting.computeIfPresent(sender, (same, any) -> line.withoutFirst()) != null);
   }
 
   /** The heartbeat may wait long for its group, with a list of all topics. */

@@ -70,6 +70,19 @@ class TopicPatternsTest {
   }
 
   @Test
+  void anyNumberOfHeartbeatsMayWaitBehindAPattern() {
+    patterns.tell(of(Heartbeat.join("a").subscribing(null, "orders-.*")));
+    ConsumerHeartbeat later = of(Heartbeat.join("a"));
+    for (int i = 0; i < 20_000; i++) {
+      patterns.tell(later);
+    }
+
+    runAll();
+
+    assertThat(received.size()).isEqualTo(20_001);
+  }
+
+  @Test
   void theClientPaysForTheTopicsWhileItsHeartbeatWaits() {
     FutureReply client = new FutureReply(new CompletableFuture<>(), new AtomicLong());
     ResponseCallback<ConsumerHeartbeatResult> reply =

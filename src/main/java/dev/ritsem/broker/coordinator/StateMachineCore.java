@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.base.time.Clock;
@@ -407,7 +408,8 @@ final class StateMachineCore<
     try {
       decision.accept(output);
       if (output.isTooLarge()) {
-        logger.warn("{}: a change is too large for the log; taking it back", entityId);
+        logger.warn(
+            "{}: a change is too large for the log; taking it back", ClientNames.kept(entityId));
         // At once, so that it takes no later decision with it, such as the removal of a member.
         takeBack(output, ErrorCode.UNKNOWN_SERVER_ERROR);
       } else if (request == null || !output.hasOutgrownBudget()) {
@@ -417,7 +419,9 @@ final class StateMachineCore<
         takeBack(output, ErrorCode.COORDINATOR_NOT_AVAILABLE);
       } else {
         // A rollback would keep what is not logged.
-        logger.warn("{}: no memory for a request; restoring the state from the log", entityId);
+        logger.warn(
+            "{}: no memory for a request; restoring the state from the log",
+            ClientNames.kept(entityId));
         restore(request, output, ErrorCode.COORDINATOR_NOT_AVAILABLE);
       }
     } catch (WireException refusal) {
@@ -446,7 +450,8 @@ final class StateMachineCore<
   }
 
   private void restart(@Nullable Q request, Decision failed, Throwable fault) {
-    logger.error("{}: request failed; restoring the state from the log", entityId, fault);
+    logger.error(
+        "{}: request failed; restoring the state from the log", ClientNames.kept(entityId), fault);
     restore(request, failed, ErrorCode.UNKNOWN_SERVER_ERROR);
   }
 
@@ -478,7 +483,9 @@ final class StateMachineCore<
       machine.topicsChanged(image, clock.nowMs(), output);
     } catch (RuntimeException fault) {
       logger.error(
-          "{}: failed to follow the topics; waiting for their next change", entityId, fault);
+          "{}: failed to follow the topics; waiting for their next change",
+          ClientNames.kept(entityId),
+          fault);
       takeBack(output, ErrorCode.UNKNOWN_SERVER_ERROR);
       return;
     }

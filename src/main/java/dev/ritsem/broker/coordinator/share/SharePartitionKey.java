@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import java.util.Comparator;
 
 /** A share partition: what one share group consumes of one partition. */
@@ -59,8 +60,9 @@ public record SharePartitionKey(String groupId, TopicId topicId, int partition)
         ErrorCode.INVALID_REQUEST, "Invalid share partition key: %s".formatted(text));
   }
 
+  /** For the log: like {@link #text}, with only the beginning of a huge group ID. */
   @Override
   public String toString() {
-    return text();
+    return ClientNames.kept(groupId) + ":" + topicId + ":" + partition;
   }
 }

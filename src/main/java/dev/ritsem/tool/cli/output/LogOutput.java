@@ -27,10 +27,13 @@ import org.slf4j.LoggerFactory;
  * noticeable part of a node's start; a program that embeds a node keeps its own set-up.
  */
 public final class LogOutput {
-  /** Clients choose the names of their groups: with a line break they could write own lines. */
+  /**
+   * Clients choose the names of their groups: with a line break they could write own lines. The
+   * message is cut first, because replacing is slow.
+   */
   private static final String PATTERN =
       "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}:"
-          + " %replace(%msg){'[\\x00-\\x1f\\x7f-\\x9f]', '?'}%n";
+          + " %replace(%.-16384msg){'[\\x00-\\x1f\\x7f-\\x9f]', '?'}%n";
 
   private static final long FILE_BYTES = 16L << 20;
   private static final int OLD_FILES = 4;

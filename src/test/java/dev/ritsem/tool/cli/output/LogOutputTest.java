@@ -49,6 +49,16 @@ class LogOutputTest {
   }
 
   @Test
+  void aHugeMessageIsCut() {
+    LoggingEvent event =
+        new LoggingEvent(
+            "", context.getLogger("any"), Level.WARN, "\n".repeat(100_000), null, null);
+
+    assertThat(LogOutput.encoder(context, LogOutput.Format.TEXT).encode(event))
+        .hasSizeBetween(16_384, 16_500);
+  }
+
+  @Test
   void textHasTheShortNameOfTheLogger() {
     assertThat(write(LogOutput.Format.TEXT)).contains(" WARN  Example: Broker 3 said");
   }

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
@@ -244,6 +245,6 @@ final class ClassicMember {
 
   @Override
   public String toString() {
-    return instanceId == null ? memberId : memberId + " (" + instanceId + ")";
+    return ClientNames.kept(instanceId == null ? memberId : memberId + " (" + instanceId + ")");
   }
 }

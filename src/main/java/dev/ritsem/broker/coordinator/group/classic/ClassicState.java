@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
@@ -13,12 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The mutable state of one classic group. Only the last assignment is logged ({@link #logged}); the
  * rest is lost when the coordinator moves, and members join again.
  */
 final class ClassicState {
+  private static final Logger logger = LoggerFactory.getLogger(ClassicState.class);
+
   /** The prefix of session timers; the member id follows. */
   static final String SESSION_TIMER_PREFIX = ClassicGroup.TIMER_PREFIX + "session:";
 
@@ -56,6 +61,22 @@ final class ClassicState {
 
   String groupId() {
     return groupId;
+  }
+
+  /** The beginning of the group ID, for the log. */
+  String shortId() {
+    return ClientNames.kept(groupId);
+  }
+
+  /** Logs one line, however many members were removed at once. */
+  void logRemoval(List<ClassicMember> removed, String why) {
+    if (!removed.isEmpty()) {
+      logger.info(
+          "Group {}: removed {} because {}",
+          shortId(),
+          ClientNames.quoted(", ", removed.stream().map(ClassicMember::memberId).toList()),
+          why);
+    }
   }
 
   GroupMembers groupMembers() {

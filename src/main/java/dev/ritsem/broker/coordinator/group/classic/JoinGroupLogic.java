@@ -325,7 +325,7 @@ final class JoinGroupLogic {
   private static String withReason(String what, JoinGroup request) {
     return what
         + "; client reason: "
-        + (request.reason() == null ? "not provided" : request.reason());
+        + (request.reason() == null ? "not provided" : ClientNames.kept(request.reason()));
   }
 
   private static void answerNow(

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.classic.LeaveGroup.Leaver;
@@ -9,12 +10,9 @@ import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The removal of members, after LeaveGroup and after expired sessions. */
 final class LeaveGroupLogic {
-  private static final Logger logger = LoggerFactory.getLogger(LeaveGroupLogic.class);
 
   /** So many reasons of one request are logged; each may have 64 KB. */
   private static final int REASONS_MAX = 10;
@@ -33,11 +31,13 @@ final class LeaveGroupLogic {
 
   void handle(LeaveGroup request, long nowMs, StateMachineOutput<GroupEvent> output) {
     List<Left> left = new ArrayList<>();
+    List<ClassicMember> removed = new ArrayList<>();
     List<String> reasons = new ArrayList<>();
     for (Leaver leaver : request.members()) {
-      ErrorCode error = leave(leaver, reasons, output);
+      ErrorCode error = leave(leaver, removed, reasons, output);
       left.add(new Left(leaver.memberId(), leaver.instanceId(), error));
     }
+    group.logRemoval(removed, "of a LeaveGroup request");
     afterDeparture(reasons, nowMs, output);
     output.answer(request.reply(), new LeaveGroupResult(left));
   }
@@ -45,17 +45,24 @@ final class LeaveGroupLogic {
   /**
    * Removes one member.
    *
+   * @param removed receives the member
    * @param reasons receives the reason if it was one of the first members
    */
   private ErrorCode leave(
-      Leaver leaver, List<String> reasons, StateMachineOutput<GroupEvent> output) {
+      Leaver leaver,
+      List<ClassicMember> removed,
+      List<String> reasons,
+      StateMachineOutput<GroupEvent> output) {
     ClassicMember member = find(leaver);
     if (member != null) {
       remove(member, output);
+      removed.add(member);
       if (reasons.size() < REASONS_MAX) {
         reasons.add(
             "member %s left; client reason: %s"
-                .formatted(member, leaver.reason() == null ? "not provided" : leaver.reason()));
+                .formatted(
+                    member,
+                    leaver.reason() == null ? "not provided" : ClientNames.kept(leaver.reason())));
       }
       return ErrorCode.NONE;
     }
@@ -85,13 +92,13 @@ final class LeaveGroupLogic {
       afterDeparture(List.of(), nowMs, output);
     } else if (member.isFresh() || !(member.isAwaitingJoin() || member.isAwaitingSync())) {
       remove(member, output);
+      group.logRemoval(List.of(member), "its session expired");
       afterDeparture(List.of("session of member " + member + " expired"), nowMs, output);
     }
     // A member with a pending request is alive; its session restarts with the response.
   }
 
   private void remove(ClassicMember member, StateMachineOutput<GroupEvent> output) {
-    logger.info("Group {}: member {} removed", group.groupId(), member);
     ResponseCallback<JoinGroupResult> join = groupMembers.takeJoin(member);
     if (join != null) {
       // If the client still reads the response, it joins again.

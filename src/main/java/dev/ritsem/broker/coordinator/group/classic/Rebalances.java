@@ -76,7 +76,7 @@ final class Rebalances {
     revocationWait.end(output);
     logger.info(
         "Group {}: rebalancing from generation {} ({}): {}",
-        group.groupId(),
+        group.shortId(),
         group.generation(),
         group.state().text(),
         reason);
@@ -148,13 +148,13 @@ final class Rebalances {
     group.beginGeneration();
     if (groupMembers.isEmpty()) {
       group.enter(ClassicGroupState.EMPTY, nowMs);
-      logger.info("Group {} is empty in generation {}", group.groupId(), group.generation());
+      logger.info("Group {} is empty in generation {}", group.shortId(), group.generation());
       output.append(group.metadata(Map.of()));
     } else {
       group.enter(ClassicGroupState.COMPLETING_REBALANCE, nowMs);
       logger.info(
           "Group {} has {} members in generation {}",
-          group.groupId(),
+          group.shortId(),
           groupMembers.size(),
           group.generation());
       answerJoins(nowMs, output);
@@ -169,9 +169,8 @@ final class Rebalances {
         absent.add(member);
       }
     }
+    group.logRemoval(absent, "they did not rejoin in time");
     for (ClassicMember member : absent) {
-      logger.info(
-          "Group {}: member {} removed because it did not rejoin in time", group.groupId(), member);
       ClassicSessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
       groupMembers.remove(member);
       group.endSession(member.memberId(), output);
@@ -239,21 +238,18 @@ final class Rebalances {
 
   /** Removes members that have not sent SyncGroup in time. */
   void syncTimeReached(long nowMs, StateMachineOutput<GroupEvent> output) {
-    boolean late = false;
+    List<ClassicMember> late = new ArrayList<>();
     for (String memberId : pendingSyncs.members()) {
       ClassicMember member = groupMembers.find(memberId);
       if (member != null) {
-        logger.info(
-            "Group {}: member {} removed because it did not send SyncGroup in time",
-            group.groupId(),
-            member);
         ClassicSessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
         groupMembers.remove(member);
         group.endSession(memberId, output);
-        late = true;
+        late.add(member);
       }
     }
-    if (late) {
+    group.logRemoval(late, "they did not send SyncGroup in time");
+    if (!late.isEmpty()) {
       prepare("members did not send SyncGroup in time", nowMs, output);
     }
   }

@@ -101,12 +101,12 @@ final class SyncGroupLogic {
         .allMatch(each -> assignments.containsKey(each.memberId()))) {
       logger.warn(
           "Group {}: the leader sent no assignment for some members of generation {}",
-          group.groupId(),
+          group.shortId(),
           group.generation());
     }
     group.enter(ClassicGroupState.STABLE, nowMs);
     output.append(group.metadata(assignments));
-    logger.info("Group {} is stable in generation {}", group.groupId(), group.generation());
+    logger.info("Group {} is stable in generation {}", group.shortId(), group.generation());
     revocationWait.begin(output);
     for (ClassicMember member : groupMembers.members()) {
       if (member.isAwaitingSync()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.Answer;
+import dev.ritsem.testing.CapturedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,5 +45,34 @@ class LargeGroupTest {
     group.syncAll(again);
     assertThat(again).allMatch(joined -> joined.response().generation() == 2);
     assertThat(group.describe().members()).hasSize(MEMBERS - 1);
+  }
+
+  @Test
+  void membersThatLeaveTogetherShareALineOfTheLog() {
+    List<String> members = group.stableOf(50);
+
+    try (CapturedLog log = new CapturedLog(Rebalances.class.getPackageName())) {
+      group.leave(
+          members.stream()
+              .map(id -> new LeaveGroup.Leaver(id, null, "r".repeat(30_000)))
+              .toArray(LeaveGroup.Leaver[]::new));
+
+      assertThat(log.lines()).hasSizeLessThan(5).anyMatch(line -> line.contains("and 40 more"));
+      assertThat(String.join("", log.lines())).hasSizeLessThan(10_000);
+    }
+  }
+
+  @Test
+  void membersThatAreLateTogetherShareALineOfTheLog() {
+    for (int i = 0; i < 50; i++) {
+      group.tell(join().sessionMs(1_000_000));
+    }
+    group.advanceMs(GroupUnderTest.QUIET_MS);
+
+    try (CapturedLog log = new CapturedLog(Rebalances.class.getPackageName())) {
+      group.advanceMs(900_000);
+
+      assertThat(log.lines()).hasSizeLessThan(5).anyMatch(line -> line.contains("and 40 more"));
+    }
   }
 }

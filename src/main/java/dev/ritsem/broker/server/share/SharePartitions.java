@@ -8,6 +8,7 @@ import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class SharePartitions {
   private final Parts parts;
   private final Map<SharePartitionKey, SharePartition> all = new ConcurrentHashMap<>();
+
+  /** The keys of {@link #all} by group. A key changes only within an update of its entry there. */
+  private final Map<String, Set<SharePartitionKey>> keysByGroup = new ConcurrentHashMap<>();
 
   /**
    * What all share partitions need.
@@ -71,6 +75,7 @@ public final class SharePartitions {
               }
               fresh[0] =
                   new SharePartition(key, partition, account, parts, one -> forget(key, one));
+              index(key);
               return fresh[0];
             });
     if (fresh[0] != null) {
@@ -83,18 +88,37 @@ public final class SharePartitions {
   }
 
   private void forget(SharePartitionKey key, SharePartition unused) {
-    all.remove(key, unused);
+    all.computeIfPresent(
+        key,
+        (same, current) -> {
+          if (!current.equals(unused)) {
+            return current;
+          }
+          keysByGroup.computeIfPresent(
+              key.groupId(), (group, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
+          return null;
+        });
     unused.releaseMemory();
+  }
+
+  private void index(SharePartitionKey key) {
+    keysByGroup.compute(
+        key.groupId(),
+        (group, known) -> {
+          Set<SharePartitionKey> keys = known == null ? ConcurrentHashMap.newKeySet(1) : known;
+          keys.add(key);
+          return keys;
+        });
   }
 
   /** A group has no session left on this broker. */
   void unused(String groupId) {
-    all.forEach(
-        (key, one) -> {
-          if (key.groupId().equals(groupId)) {
-            one.closeIfIdle();
-          }
-        });
+    for (SharePartitionKey key : keysByGroup.getOrDefault(groupId, Set.of())) {
+      SharePartition one = all.get(key);
+      if (one != null) {
+        one.closeIfIdle();
+      }
+    }
   }
 
   /**

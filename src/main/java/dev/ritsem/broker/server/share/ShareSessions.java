@@ -41,6 +41,9 @@ public final class ShareSessions {
   private final LongRounds rounds;
   private final Map<Member, ShareSession> sessions = new ConcurrentHashMap<>();
 
+  /** How many of {@link #sessions} each group has; never 0. */
+  private final Map<String, Integer> countByGroup = new ConcurrentHashMap<>();
+
   /** Connections whose end is watched. */
   private final Set<Connection> watched = ConcurrentHashMap.newKeySet();
 
@@ -95,8 +98,11 @@ public final class ShareSessions {
             memberId,
             connection,
             opened -> memory.transients().claim(connection.account(), 0, () -> evictSoon(opened)));
+    // First, because another thread may end the session as soon as it can find it.
+    addToCount(groupId, 1);
     ShareSession replaced = sessions.put(member, session);
     if (replaced != null) {
+      addToCount(groupId, -1);
       replaced.end();
       replaced.releaseMemory();
     }
@@ -190,8 +196,14 @@ public final class ShareSessions {
         partition.release(session.memberId());
       }
     }
-    if (sessions.keySet().stream().noneMatch(one -> one.groupId().equals(session.groupId()))) {
-      partitions.unused(session.groupId());
+    addToCount(session.groupId(), -1);
+  }
+
+  /** A group that is left without sessions needs its share partitions no longer. */
+  private void addToCount(String groupId, int change) {
+    if (countByGroup.merge(groupId, change, (count, by) -> count + by == 0 ? null : count + by)
+        == null) {
+      partitions.unused(groupId);
     }
   }
 

@@ -20,6 +20,8 @@ import dev.ritsem.broker.metadata.feature.FeatureRequest.Direction;
 import dev.ritsem.broker.metadata.feature.FeatureRequest.FeatureUpdate;
 import dev.ritsem.broker.metadata.feature.FeatureRequest.UpdateFeatures;
 import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.delivery.DeadLetterTopics;
 import dev.ritsem.broker.server.handler.HandlerCalls;
@@ -33,6 +35,7 @@ import dev.ritsem.broker.server.handler.share.ShareAcknowledgements;
 import dev.ritsem.broker.server.handler.share.ShareFetchHandler;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Replaced;
 import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.Compression;
@@ -53,6 +56,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
@@ -551,6 +555,49 @@ class ShareCostsTest {
     loop.runScheduled();
 
     assertThat(waiting.sent()).isCompleted();
+  }
+
+  @Test
+  void aFetchThatEndsVisitsNoPartitionsThatWereAddedLater() {
+    AtomicInteger visits = new AtomicInteger();
+    BrokerTopicMetrics metrics = log.partition().metrics();
+    Partition counting =
+        Replaced.methods(
+            Partition.class,
+            log.partition(),
+            Map.of(
+                "metrics",
+                all -> {
+                  visits.incrementAndGet();
+                  return metrics;
+                }));
+    shares.of(new SharePartitionKey("g", TOPIC, 0), counting, "mallory");
+    finishWork();
+    var waiting = HandlerCalls.start(handler, 2, request(0).setMaxWaitMs(60_000), connection);
+    loop.runScheduled();
+    fetch(request(1, 0).setMaxRecords(0));
+    assertThat(visits.getAndSet(0)).isPositive();
+
+    sessions.end(sessions.require("g", "member", ShareSessions.FINAL_EPOCH));
+    loop.runScheduled();
+
+    assertThat(waiting.sent()).isCompleted();
+    assertThat(visits).hasValue(0);
+  }
+
+  @Test
+  void onlyTheLastSessionOfAGroupClosesItsSharePartitions() {
+    share("g", 0, "alice");
+    SharePartition other = share("other", 0, "bob");
+    finishWork();
+    sessions.open("g", "a", connection);
+    ShareSession replacing = sessions.open("g", "a", connection);
+
+    sessions.end(sessions.open("g", "b", connection));
+    assertThat(shares.all()).hasSize(2);
+    sessions.end(replacing);
+
+    assertThat(shares.all()).containsExactly(other);
   }
 
   /** It would keep the replica of a deleted topic, with the producers of its log. */

@@ -444,8 +444,9 @@ final class ShareFetchOperation {
   private void fetched() {
     isFetched = true;
     turns.end();
-    for (SharePartitionKey key : session.partitions()) {
-      count(key, Event.SHARE_FETCH_REQUESTS, 1);
+    // Thousands of requests can end at once, so each does only the work that it is charged for.
+    if (!isOutgrown()) {
+      session.partitions().forEach(key -> count(key, Event.SHARE_FETCH_REQUESTS, 1));
     }
     cancelWaiters();
     sessionEnd.cancel();

@@ -1,9 +1,10 @@
 package dev.ritsem.broker.security;
 
-import java.io.ByteArrayOutputStream;
+import static dev.ritsem.wire.transport.Der.element;
+
+import dev.ritsem.wire.transport.Der;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.function.Function;
 import org.apache.kafka.common.security.kerberos.KerberosName;
 
@@ -28,7 +29,6 @@ final class ServiceTickets {
   private static final int TOKEN_ID = 0x01;
 
   private static final byte PRINCIPAL_NAME_TYPE = 1;
-  private static final int LONG_LENGTH = 0x80;
 
   private ServiceTickets() {}
 
@@ -93,47 +93,10 @@ final class ServiceTickets {
 
   /** Passes over the next DER element and returns its content. */
   private static ByteBuffer read(ByteBuffer in, int tag) {
-    require(next(in) == tag);
-    int length = next(in);
-    if (length >= LONG_LENGTH) {
-      int digits = length - LONG_LENGTH;
-      require(digits > 0 && digits <= Integer.BYTES);
-      length = 0;
-      for (int i = 0; i < digits; i++) {
-        length = (length << Byte.SIZE) | next(in);
-      }
-    }
-    require(length >= 0 && length <= in.remaining());
-    ByteBuffer content = in.slice(in.position(), length);
-    in.position(in.position() + length);
-    return content;
-  }
-
-  private static int next(ByteBuffer in) {
-    require(in.hasRemaining());
-    return Byte.toUnsignedInt(in.get());
-  }
-
-  private static void require(boolean wellFormed) {
-    if (!wellFormed) {
+    ByteBuffer content = in.hasRemaining() && in.get() == (byte) tag ? Der.content(in) : null;
+    if (content == null) {
       throw new IllegalArgumentException("the message is no Kerberos token with a ticket");
     }
-  }
-
-  private static byte[] element(int tag, byte[]... parts) {
-    int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(tag);
-    if (length < LONG_LENGTH) {
-      out.write(length);
-    } else {
-      int digits = Integer.BYTES - (Integer.numberOfLeadingZeros(length) / Byte.SIZE);
-      out.write(LONG_LENGTH + digits);
-      for (int i = digits - 1; i >= 0; i--) {
-        out.write(length >>> (i * Byte.SIZE));
-      }
-    }
-    Arrays.stream(parts).forEach(out::writeBytes);
-    return out.toByteArray();
+    return content;
   }
 }

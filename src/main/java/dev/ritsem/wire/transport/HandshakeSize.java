@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Queue;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the heap that a client's side of a TLS handshake takes beyond that of an ordinary one.
@@ -43,7 +42,6 @@ public final class HandshakeSize {
   private static final int OCTET_STRING = 0x04;
   private static final byte URI_NAME = (byte) 0x86;
   private static final int HIGH_TAG_NUMBER = 0x1f;
-  private static final int LONG_LENGTH = 0x80;
 
   private HandshakeSize() {}
 
@@ -79,7 +77,7 @@ public final class HandshakeSize {
       ByteBuffer list = lists.remove();
       while (list.remaining() >= HEADER_BYTES) {
         int tag = list.get();
-        ByteBuffer content = (tag & HIGH_TAG_NUMBER) == HIGH_TAG_NUMBER ? null : content(list);
+        ByteBuffer content = (tag & HIGH_TAG_NUMBER) == HIGH_TAG_NUMBER ? null : Der.content(list);
         elements += tag == URI_NAME ? ELEMENTS_OF_URI : 1;
         if (content == null) {
           elements += list.remaining() / HEADER_BYTES;
@@ -91,23 +89,5 @@ public final class HandshakeSize {
       }
     }
     return elements;
-  }
-
-  /** Reads a length and that many bytes; null if there is no such thing. */
-  private static @Nullable ByteBuffer content(ByteBuffer list) {
-    int length = Byte.toUnsignedInt(list.get());
-    if (length == LONG_LENGTH + Byte.BYTES && list.remaining() >= Byte.BYTES) {
-      length = Byte.toUnsignedInt(list.get());
-    } else if (length == LONG_LENGTH + Short.BYTES && list.remaining() >= Short.BYTES) {
-      length = Short.toUnsignedInt(list.getShort());
-    } else if (length >= LONG_LENGTH) {
-      return null;
-    }
-    if (length > list.remaining()) {
-      return null;
-    }
-    ByteBuffer content = list.slice(list.position(), length);
-    list.position(list.position() + length);
-    return content;
   }
 }

@@ -21,6 +21,8 @@ class HandshakeSizeTest {
     "a list of two, 3006820161820162, 3",
     "a list in an extension, 04083006820161820162, 4",
     "long lengths, 30820004 308101 00, 2",
+    "a length of four bytes, 308400000004 8200 8200, 3",
+    "a length above any int, 3084ffffffff 8200 8200, 3",
     "an indefinite length, 3080 8200 8200 0000, 4",
     "a length beyond the end, 0320 8200 8200, 3",
     "a cut length, 3082 01, 1",

@@ -60,10 +60,39 @@ public final class Limiter<K> {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> acquired = new CompletableFuture<>();
-    waiting
-        .computeIfAbsent(owner, first -> new ArrayDeque<>())
-        .add(new Waiting(ownerLimit, () -> executor.execute(() -> acquired.complete(null))));
+    enqueue(owner, ownerLimit, () -> executor.execute(() -> acquired.complete(null)));
     return acquired;
+  }
+
+  /**
+   * The same for a caller that may give up: see {@link #withdraw}.
+   *
+   * @param admit runs once the unit is acquired, on this thread or on the one that releases a unit
+   */
+  public void runWhenFree(K owner, long ownerLimit, Runnable admit) {
+    synchronized (this) {
+      if (!tryAcquire(owner, 1, Long.MAX_VALUE, ownerLimit)) {
+        enqueue(owner, ownerLimit, admit);
+        return;
+      }
+    }
+    admit.run();
+  }
+
+  /** Ends the wait of {@link #runWhenFree}. Returns false if the unit has been acquired. */
+  public synchronized boolean withdraw(K owner, long ownerLimit, Runnable admit) {
+    Queue<Waiting> queue = waiting.get(owner);
+    if (queue == null || !queue.remove(new Waiting(ownerLimit, admit))) {
+      return false;
+    }
+    if (queue.isEmpty()) {
+      waiting.remove(owner);
+    }
+    return true;
+  }
+
+  private synchronized void enqueue(K owner, long ownerLimit, Runnable admit) {
+    waiting.computeIfAbsent(owner, first -> new ArrayDeque<>()).add(new Waiting(ownerLimit, admit));
   }
 
   /** Releases an amount that the owner has acquired. */

@@ -41,4 +41,22 @@ class LimiterTest {
     assertThat(admitted).endsWith("a3");
     assertThat(limiter.total()).isZero();
   }
+
+  @Test
+  void aWithdrawnCallAcquiresNothing() {
+    Limiter<String> calls = new Limiter<>();
+    StringBuilder admitted = new StringBuilder();
+    Runnable first = () -> admitted.append("a");
+    Runnable second = () -> admitted.append("b");
+    calls.runWhenFree("eve", 1, first);
+    calls.runWhenFree("eve", 1, second);
+    calls.runWhenFree("eve", 1, () -> admitted.append("c"));
+
+    assertThat(calls.withdraw("eve", 1, first)).isFalse();
+    assertThat(calls.withdraw("eve", 1, second)).isTrue();
+    calls.release("eve", 1);
+
+    assertThat(admitted).hasToString("ac");
+    assertThat(calls.heldBy("eve")).isOne();
+  }
 }

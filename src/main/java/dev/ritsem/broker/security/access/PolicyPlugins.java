@@ -8,6 +8,7 @@ import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.metadata.controller.Policies;
 import dev.ritsem.broker.metadata.controller.PolicyCheck;
 import dev.ritsem.broker.metadata.controller.PolicyCheck.ConfigCheck;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * (KIP-108) and {@link AlterConfigPolicy} (KIP-133).
  *
  * <p>They see one request at a time, as in Kafka. But a call that takes long delays no other
- * request: the next one then runs beside it.
+ * request: the next one then runs beside it. One account can hold only a part of the threads.
  */
 public final class PolicyPlugins implements Policies, AutoCloseable {
   static final Setting<String> CREATE_TOPIC_POLICY =
@@ -70,11 +71,17 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   /** Calls at a time if some take long. */
   private static final int CALLS_MAX = 16;
 
+  private static final int ACCOUNT_CALLS_MAX = CALLS_MAX / 4;
+
   private final @Nullable CreateTopicPolicy newTopics;
   private final @Nullable AlterConfigPolicy configs;
   private final Duration limit;
   private final FairExecutor threads =
       FairExecutor.inOrder(IdleThreads.of("ritsem-policies", CALLS_MAX), CALLS_MAX);
+
+  /** The calls of each account that run, or wait for a thread. */
+  private final Limiter<String> calls = new Limiter<>();
+
   private final Semaphore permit = new Semaphore(1);
 
   PolicyPlugins(
@@ -124,16 +131,28 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
         new CompletableFuture<>();
     FutureTask<Boolean> call = new FutureTask<>(() -> verdicts.complete(evaluateNow(checks)));
     FairExecutor.Place place = threads.place(account);
-    place.execute(call);
+    Runnable start = () -> place.execute(() -> run(account, call));
+    calls.runWhenFree(account, ACCOUNT_CALLS_MAX, start);
     return verdicts
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             late -> {
-              place.leave();
+              // A call that has begun counts until it returns: it may ignore the interrupt.
+              if (!calls.withdraw(account, ACCOUNT_CALLS_MAX, start) && place.leave()) {
+                calls.release(account, 1);
+              }
               call.cancel(/* mayInterruptIfRunning= */ true);
               logger.warn("Policy validation timed out after {}: {}", limit, checks);
               return refused(checks, "The policy did not respond in time.");
             });
+  }
+
+  private void run(String account, Runnable call) {
+    try {
+      call.run();
+    } finally {
+      calls.release(account, 1);
+    }
   }
 
   private static Map<PolicyCheck, Optional<WireException>> refused(

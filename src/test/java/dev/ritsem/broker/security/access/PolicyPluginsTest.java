@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,32 @@ class PolicyPluginsTest {
   }
 
   @Test
+  void theHangingCallsOfOneAccountLeaveThreadsToOthers() throws Exception {
+    Semaphore mayEnd = new Semaphore(0);
+    Rule hanging =
+        topic -> {
+          if (topic.topic().equals("events")) {
+            mayEnd.acquireUninterruptibly();
+          }
+        };
+    try (PolicyPlugins policies = new PolicyPlugins(hanging, null, LONG)) {
+      var ofEve =
+          Stream.generate(() -> policies.evaluate("eve", List.of(TOPIC))).limit(24).toList();
+      var ofBob = policies.evaluate("bob", List.of(OTHER_TOPIC)).toCompletableFuture();
+
+      assertThat(ofBob.get(10, TimeUnit.SECONDS)).containsEntry(OTHER_TOPIC, Optional.empty());
+      await(() -> mayEnd.getQueueLength() == 4);
+
+      mayEnd.release(24);
+      for (var verdicts : ofEve) {
+        assertThat(verdicts.toCompletableFuture().get()).containsEntry(TOPIC, Optional.empty());
+      }
+    } finally {
+      mayEnd.release(24);
+    }
+  }
+
+  @Test
   void accountsTakeTurnsWhenAllThreadsAreBusy() throws Exception {
     Semaphore mayEnd = new Semaphore(0);
     Rule slow =
@@ -94,10 +121,13 @@ class PolicyPluginsTest {
           }
         };
     try (PolicyPlugins policies = new PolicyPlugins(slow, null, LONG)) {
-      for (int i = 0; i < 24; i++) {
-        var unused = policies.evaluate("eve", List.of(TOPIC));
+      for (int i = 0; i < 16; i++) {
+        var unused = policies.evaluate("user-" + i, List.of(TOPIC));
       }
       await(() -> mayEnd.getQueueLength() == 16);
+      for (int i = 0; i < 8; i++) {
+        var unused = policies.evaluate("eve", List.of(TOPIC));
+      }
       var ofBob = policies.evaluate("bob", List.of(OTHER_TOPIC)).toCompletableFuture();
 
       mayEnd.release(2);

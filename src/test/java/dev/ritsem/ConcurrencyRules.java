@@ -61,6 +61,7 @@ class ConcurrencyRules {
           "broker/coordinator/CoordinatorLocator",
           "broker/coordinator/ProducerIds",
           "broker/http/HttpSessions",
+          "broker/security/ReplayCache",
           "client/internal/diagnostics/ConnectorReader",
           "client/internal/diagnostics/LagTrend",
           "wire/registryclient/KnownSchemas",

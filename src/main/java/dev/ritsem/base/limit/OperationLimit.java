@@ -70,6 +70,8 @@ public enum OperationLimit {
   METRICS_OF_CLIENTS(64),
   /** The JMX beans of one kind that topics have. They stay, and are not charged. */
   BEANS_OF_TOPICS(20),
+  /** The Kerberos logins of the last minutes. They stay, and are not charged. */
+  REPLAY_CACHE(32),
   /** One reading of the lag of all groups. A node may run two. */
   LAG_READING(8);
 

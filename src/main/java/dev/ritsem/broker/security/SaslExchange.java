@@ -198,7 +198,11 @@ public final class SaslExchange {
       SaslMechanism chosen,
       SaslServer checking) {
     try {
-      byte[] answer = checking.evaluateResponse(first ? chosen.firstMessage(message) : message);
+      byte[] admitted = first ? chosen.firstMessage(message, clock) : message;
+      if (admitted == null) {
+        return new Checked(null, null, null);
+      }
+      byte[] answer = checking.evaluateResponse(admitted);
       SaslAuthenticateResponseData response =
           new SaslAuthenticateResponseData()
               .setAuthBytes(answer == null && !withoutHeaders ? new byte[0] : answer);

@@ -2,6 +2,7 @@ package dev.ritsem.broker.security;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +55,8 @@ final class SaslMechanism implements AutoCloseable {
   /** The node's own login, with which it reads the tickets of GSSAPI clients; null for others. */
   private final @Nullable LoginManager kerberos;
 
+  private final @Nullable ReplayGuard replays;
+
   /** By which PLAIN's clients could log in, too; empty for other mechanisms. */
   private final List<ScramMechanism> alternatives;
 
@@ -85,6 +88,7 @@ final class SaslMechanism implements AutoCloseable {
       this.callbacks = callbacks(credentials);
       callbacks.configure(configs, name, logins(listenerName));
       this.kerberos = name.equals(GSSAPI) ? kerberosLogin(listenerName) : null;
+      this.replays = kerberos == null ? null : ReplayGuard.ifNeeded();
     } catch (KafkaException | IllegalArgumentException e) {
       throw new SettingsException(
           "Listener %s cannot use SASL mechanism %s: %s"
@@ -224,12 +228,19 @@ final class SaslMechanism implements AutoCloseable {
     throw new IllegalStateException("the JVM has no provider for mechanism " + name);
   }
 
-  /** A client's first message, as its server is to read it. */
-  byte[] firstMessage(byte[] message) {
+  /**
+   * A client's first message, as its server is to read it. Null if the client must try again with a
+   * new one: this is a replay, or its sender has logged in too often.
+   */
+  byte @Nullable [] firstMessage(byte[] message, Clock clock) throws SaslException {
     // A native library has a replay cache of its own, and may choose its key by the ticket's name.
-    return kerberos == null || Boolean.getBoolean("sun.security.jgss.native")
-        ? message
-        : ServiceTickets.addressedTo(self(kerberos.subject()), message);
+    if (kerberos == null || Boolean.getBoolean("sun.security.jgss.native")) {
+      return message;
+    }
+    Subject node = kerberos.subject();
+    KerberosName self = self(node);
+    byte[] token = ServiceTickets.addressedTo(self, message);
+    return replays == null || replays.admits(node, self, token, clock) ? token : null;
   }
 
   private static KerberosName self(Subject subject) {

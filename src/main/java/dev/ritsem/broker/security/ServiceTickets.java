@@ -17,6 +17,7 @@ import org.apache.kafka.common.security.kerberos.KerberosName;
  */
 final class ServiceTickets {
   private static final int INTEGER = 0x02;
+  private static final int OCTET_STRING = 0x04;
   private static final int OBJECT_ID = 0x06;
   private static final int STRING = 0x1b;
   private static final int SEQUENCE = 0x30;
@@ -44,6 +45,29 @@ final class ServiceTickets {
         copy(in, OBJECT_ID),
         copy(in, TOKEN_ID),
         sequence(in, AP_REQ, fields -> request(service, fields)));
+  }
+
+  /**
+   * The encrypted authenticator in a first token. It is the only part that cannot be changed in a
+   * replay.
+   *
+   * @throws IllegalArgumentException if it is no such token
+   */
+  static byte[] authenticator(byte[] token) {
+    ByteBuffer in = read(ByteBuffer.wrap(token), GSS_TOKEN);
+    read(in, OBJECT_ID);
+    read(in, TOKEN_ID);
+    ByteBuffer request = read(read(in, AP_REQ), SEQUENCE);
+    for (int field = 0; field < 4; field++) {
+      read(request, FIELD + field);
+    }
+    // Its fields: the encryption type, an optional key version, and the ciphertext.
+    ByteBuffer encrypted = read(read(request, FIELD + 4), SEQUENCE);
+    read(encrypted, FIELD);
+    if (isNext(encrypted, FIELD + 1)) {
+      read(encrypted, FIELD + 1);
+    }
+    return copy(read(encrypted, FIELD + 2), OCTET_STRING);
   }
 
   /** The fields of an AP-REQ: version, type, options, ticket and authenticator. */
@@ -89,6 +113,10 @@ final class ServiceTickets {
     byte[] bytes = new byte[content.remaining()];
     content.get(bytes);
     return element(tag, bytes);
+  }
+
+  private static boolean isNext(ByteBuffer in, int tag) {
+    return in.hasRemaining() && in.get(in.position()) == (byte) tag;
   }
 
   /** Passes over the next DER element and returns its content. */

@@ -7,10 +7,14 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import javax.security.auth.Subject;
 import javax.security.auth.login.LoginContext;
 import javax.security.sasl.Sasl;
@@ -39,7 +43,7 @@ class KerberosExchangeTest {
 
   @BeforeAll
   static void start() throws Exception {
-    center = KerberosCenter.start(directory, "alice");
+    center = KerberosCenter.start(directory, "alice", "bob");
     security =
         new ListenerSecurity(
             NodeSettings.of(
@@ -53,12 +57,15 @@ class KerberosExchangeTest {
             "INSIDE",
             SecurityProtocol.SASL_PLAINTEXT,
             (user, scram) -> null);
+    alice = login("alice");
+  }
+
+  private static Subject login(String user) throws Exception {
     JaasContext jaas =
-        JaasContext.loadClientContext(
-            Map.of("sasl.jaas.config", new Password(center.login("alice"))));
+        JaasContext.loadClientContext(Map.of("sasl.jaas.config", new Password(center.login(user))));
     LoginContext login = new LoginContext(jaas.name(), null, null, jaas.configuration());
     login.login();
-    alice = login.getSubject();
+    return login.getSubject();
   }
 
   @AfterAll
@@ -84,6 +91,71 @@ class KerberosExchangeTest {
     accepted(exchange(), ServiceTickets.addressedTo(invented, token));
 
     assertRefused(token);
+  }
+
+  /** The JDK chooses its replay cache once, so this needs a JVM with the launcher's options. */
+  @Test
+  void aFloodOfLoginsIsRefusedAndReplaysStillAre(@TempDir Path own) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    Files.readAllLines(Path.of("scripts/ritsem")).stream()
+        .map(String::strip)
+        .filter(line -> line.startsWith("-Dsun.security."))
+        .forEach(command::add);
+    // A small heap has a small cache, but the key distribution center needs large buffers.
+    command.addAll(List.of("-Xmx48m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(LoginFlood.class.getName(), own.toString()));
+    Path output = own.resolve("output");
+    Process program =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(program.waitFor(2, TimeUnit.MINUTES)).isTrue();
+      assertThat(program.exitValue()).as(Files.readString(output)).isZero();
+    } finally {
+      program.destroyForcibly();
+    }
+  }
+
+  static final class LoginFlood {
+    private LoginFlood() {}
+
+    public static void main(String[] arguments) throws Exception {
+      directory = Path.of(arguments[0]);
+      start();
+      try {
+        flood();
+      } finally {
+        stop();
+      }
+    }
+
+    private static void flood() throws Exception {
+      byte[] first = answer(client(false), new byte[0]);
+      accepted(exchange(), first);
+      assertRefused(first);
+      assertRefused(renamed(first, "localhost"));
+
+      int attempts = 0;
+      while (attempts < 7_000
+          && exchange().authenticate(answer(client(false), new byte[0])) != null) {
+        attempts++;
+      }
+      assertThat(attempts).isBetween(4_000, 6_000);
+      assertRefused(first);
+
+      Subject bob = login("bob");
+      SaslClient client = client(bob, true);
+      SaslExchange exchange = exchange();
+      byte[] challenge = new byte[0];
+      while (!exchange.isAuthenticated()) {
+        challenge = accepted(exchange, answer(bob, client, challenge));
+      }
+      assertThat(exchange.principal()).hasToString("User:bob");
+    }
   }
 
   /** A replay gets an error, or no response if the JVM lets Kafka read Kerberos error codes. */
@@ -155,18 +227,26 @@ class KerberosExchangeTest {
   }
 
   private static SaslClient client(boolean mutual) {
+    return client(alice, mutual);
+  }
+
+  private static SaslClient client(Subject user, boolean mutual) {
     Map<String, String> options = Map.of(Sasl.SERVER_AUTH, String.valueOf(mutual));
     return SecurityManagerCompatibility.get()
         .callAs(
-            alice,
+            user,
             () ->
                 Sasl.createSaslClient(
                     new String[] {"GSSAPI"}, null, "kafka", "localhost", options, null));
   }
 
   private static byte[] answer(SaslClient client, byte[] challenge) {
+    return answer(alice, client, challenge);
+  }
+
+  private static byte[] answer(Subject user, SaslClient client, byte[] challenge) {
     byte[] answer =
-        SecurityManagerCompatibility.get().callAs(alice, () -> client.evaluateChallenge(challenge));
+        SecurityManagerCompatibility.get().callAs(user, () -> client.evaluateChallenge(challenge));
     return answer == null ? new byte[0] : answer;
   }
 }

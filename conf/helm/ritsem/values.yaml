@@ -30,10 +30,11 @@ heap: -Xms256m -Xmx1g
 # More environment variables. Use KAFKA_* variables with secretKeyRef for settings that are passwords.
 env: []
 
-# The memory beyond the heap serves as network buffers and page cache.
+# The memory beyond the heap serves as network buffers and page cache. The limit covers the most that clients can make
+# a node with this heap allocate.
 resources:
   requests: {cpu: "1", memory: 2Gi}
-  limits: {memory: 4Gi}
+  limits: {memory: 5Gi}
 
 storage:
   size: 100Gi

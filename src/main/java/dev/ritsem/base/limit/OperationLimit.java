@@ -19,7 +19,7 @@ public enum OperationLimit {
   SNAPPY_BLOCK(60),
   /** The zstd window of a new batch, which every reader holds outside of the heap. */
   ZSTD_WINDOW(8),
-  /** The pool of socket buffers. It is direct memory, of which the JVM allows as much as heap. */
+  /** The pool of socket buffers. It is direct memory, which the launcher limits by the heap. */
   POOLED_BUFFERS(4),
   /** A batch that is compressed again. */
   REWRITTEN_BATCH(16),

@@ -1,0 +1,90 @@
+package dev.ritsem.tool.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The launcher limits a node's direct memory, here with a script in place of the JVM. */
+class DirectMemoryLimitTest {
+  private static final String LIMIT = "-XX:MaxDirectMemorySize=";
+
+  /** Prints its options, or a heap of 512 MB as the one that it would choose. */
+  private static final String JVM =
+      """
+      #!/usr/bin/env bash
+      case "$*" in
+      *-XX:+Unknown*-version) exit 1 ;;
+      *-version) echo '   size_t MaxHeapSize      = 536870912      {product} {ergonomic}'
+                 echo '   size_t SoftMaxHeapSize  = 1              {manageable} {ergonomic}' ;;
+      *) printf '%s\\n' "$@" ;;
+      esac
+      """;
+
+  @TempDir Path installed;
+
+  @BeforeEach
+  void install() throws IOException {
+    Files.createDirectories(installed.resolve("lib"));
+    Files.createDirectories(installed.resolve("bin"));
+    Files.writeString(installed.resolve("ritsem.jar"), "");
+    Files.copy(
+        Path.of(System.getProperty("ritsem.home", "."), "scripts/ritsem"),
+        installed.resolve("bin/ritsem"));
+    Path java = Files.writeString(installed.resolve("bin/java"), JVM);
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RITSEM_HEAP_OPTS, '', 2304m",
+    "RITSEM_HEAP_OPTS, -Xms256m -Xmx256m, 768m",
+    "RITSEM_HEAP_OPTS, -Xmx1g -Xmx08G, 16640m",
+    "RITSEM_HEAP_OPTS, -Xmx262144k, 768m",
+    "RITSEM_HEAP_OPTS, -XX:MaxHeapSize=268435456, 768m",
+    "RITSEM_HEAP_OPTS, -XX:MaxRAMPercentage=25, 1280m",
+    "RITSEM_NODE_OPTS, -Xmx2g, 4352m",
+    "RITSEM_OPTS, -Xmx2g, 4352m"
+  })
+  void theLimitIsTwiceTheHeapAnd256Megabytes(String variable, String options, String limit)
+      throws Exception {
+    assertThat(start(variable, options).lines()).containsOnlyOnce(LIMIT + limit);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RITSEM_HEAP_OPTS", "RITSEM_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+  void theLimitOfAnOperatorIsKept(String variable) throws Exception {
+    assertThat(start(variable, LIMIT + "5g").replace(LIMIT + "5g", "")).doesNotContain(LIMIT);
+  }
+
+  @Test
+  void invalidOptionsAreLeftForTheJvmToReport() throws Exception {
+    assertThat(start("RITSEM_HEAP_OPTS", "-XX:+Unknown"))
+        .contains("-XX:+Unknown")
+        .doesNotContain(LIMIT);
+  }
+
+  /** The options of the node's JVM, one on each line. */
+  private String start(String variable, String options) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", installed + "/bin/ritsem", "start").redirectErrorStream(true);
+    builder.environment().keySet().retainAll(Set.of("PATH"));
+    builder
+        .environment()
+        .putAll(Map.of("JAVA_HOME", installed.toString(), "RITSEM_CDS", "off", variable, options));
+    Process launcher = builder.start();
+    String output = new String(launcher.getInputStream().readAllBytes(), UTF_8);
+    assertThat(launcher.waitFor()).as(output).isZero();
+    return output;
+  }
+}

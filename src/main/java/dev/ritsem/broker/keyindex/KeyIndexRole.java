@@ -50,7 +50,15 @@ final class KeyIndexRole implements RoleExtension {
             context.blockingIo(),
             context.wake());
     this.leader =
-        leading == null ? null : new KeyedLeader(log, leading, tasks, memory, context.clock());
+        leading == null
+            ? null
+            : new KeyedLeader(
+                log,
+                leading,
+                tasks,
+                new ConditionsReader(threads, context.wake()),
+                memory,
+                context.clock());
   }
 
   CompletionStage<KeyLookup> find(KeyRead read) {

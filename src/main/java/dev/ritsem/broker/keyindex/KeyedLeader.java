@@ -2,6 +2,7 @@ package dev.ritsem.broker.keyindex;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.base.time.Clock;
@@ -15,6 +16,7 @@ import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.record.BatchRejected;
 import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.ValidatedBatches;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -30,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Conditional appends and lookups by key, in front of a {@link LeaderRole} and for as long as that
- * exists. Runs on the thread of the log's owner and never blocks: appends wait, in order, while the
- * index is asked for keys that are not cached.
+ * exists. Runs on the thread of the log's owner and never blocks: appends wait, in order, while a
+ * large batch is read or the index is asked for keys that are not cached.
  *
  * <p>The index only knows committed records. So nothing is answered until the records of earlier
  * leaders are committed, and a key stays cached until its own records are.
@@ -43,12 +45,16 @@ final class KeyedLeader {
   /** Bounds both the records that wait here and the uncommitted ones. */
   static final int PENDING_RECORDS_MAX = 4 * KeySequences.BATCH_RECORDS_MAX;
 
-  /** A batch may inflate a lot or roll a segment, and the owner's thread serves others too. */
+  /** Appends may be many or roll a segment, and the owner's thread serves others too. */
   static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private static final String EXPIRED =
+      "The sequence numbers could not be checked within the request's timeout";
 
   private final Log log;
   private final LeaderRole leader;
   private final KeyIndexTasks tasks;
+  private final ConditionsReader reader;
   private final Clock clock;
   private final long batchBytesMax;
   private final KeyIndexMemory.Reservation cacheMemory;
@@ -64,7 +70,10 @@ final class KeyedLeader {
 
   private final Deque<Queued> queue = Shrinking.deque();
 
-  /** The appends behind the queue, whose conditions have not been read yet. */
+  /**
+   * The appends behind the queue, whose conditions have not been read yet. Only the first can be
+   * with the reader.
+   */
   private final Deque<Arrival> unread = Shrinking.deque();
 
   /** Includes the unread ones. */
@@ -89,10 +98,17 @@ final class KeyedLeader {
 
   private record Lookup(List<KeyHash> keys, CompletableFuture<long[]> sequences) {}
 
-  KeyedLeader(Log log, LeaderRole leader, KeyIndexTasks tasks, KeyIndexMemory memory, Clock clock) {
+  KeyedLeader(
+      Log log,
+      LeaderRole leader,
+      KeyIndexTasks tasks,
+      ConditionsReader reader,
+      KeyIndexMemory memory,
+      Clock clock) {
     this.log = log;
     this.leader = leader;
     this.tasks = tasks;
+    this.reader = reader;
     this.clock = clock;
     this.batchBytesMax = memory.batchBytesMax();
     this.cacheMemory = memory.forCache(log.id().topicId());
@@ -151,11 +167,15 @@ final class KeyedLeader {
 
   private void readFirst() {
     Arrival first = unread.element();
-    PendingAppend append = first.append();
+    ValidatedBatches batches = first.append().request().batches();
+    boolean isErasable = log.config().erases();
     try {
       ConditionalBatch conditions =
-          ConditionalBatch.of(append.request().batches(), batchBytesMax, log.config().erases());
-      if (conditions.erases() && !log.config().erases()) {
+          reader.read(batches, () -> ConditionalBatch.of(batches, batchBytesMax, isErasable));
+      if (conditions == null) {
+        return;
+      }
+      if (conditions.erases() && !isErasable) {
         throw new BatchRejected(
             ErrorCode.INVALID_RECORD,
             "Records can be erased only in a topic that was created with "
@@ -180,7 +200,11 @@ final class KeyedLeader {
 
   /** Whether an append can be read or decided. */
   boolean hasWork() {
-    return !unread.isEmpty() || canDecide();
+    return canRead() || canDecide();
+  }
+
+  private boolean canRead() {
+    return !unread.isEmpty() && !reader.isBusy();
   }
 
   /** Whether the first queued append waits for nothing. */
@@ -197,7 +221,7 @@ final class KeyedLeader {
       finish(lookup);
     }
     long begunNanos = clock.nanoTime();
-    while (!unread.isEmpty()) {
+    while (canRead()) {
       readFirst();
       if (clock.nanoTime() - begunNanos >= SLICE_NANOS) {
         break;
@@ -325,17 +349,31 @@ final class KeyedLeader {
     for (int left = queue.size(); left > 0; left--) {
       Queued queued = removeFirst();
       AppendRequest request = queued.append().request();
-      if (TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - queued.sinceNanos())
-          >= request.timeoutMs()) {
-        refuse(
-            queued.append(),
-            ErrorCode.REQUEST_TIMED_OUT,
-            "The sequence numbers could not be checked within the request's timeout");
+      if (isExpired(request, queued.sinceNanos())) {
+        refuse(queued.append(), ErrorCode.REQUEST_TIMED_OUT, EXPIRED);
       } else {
         queue.add(queued);
         queuedRecords += request.batches().recordCount();
       }
     }
+    expireUnread();
+  }
+
+  private void expireUnread() {
+    for (int i = 0, count = unread.size(); i < count; i++) {
+      Arrival arrival = unread.element();
+      if (!isExpired(arrival.append().request(), arrival.sinceNanos())) {
+        unread.add(unread.remove());
+      } else if (i == 0) {
+        abandonFirst(ErrorCode.REQUEST_TIMED_OUT, EXPIRED);
+      } else {
+        refuse(removeUnread(), ErrorCode.REQUEST_TIMED_OUT, EXPIRED);
+      }
+    }
+  }
+
+  private boolean isExpired(AppendRequest request, long sinceNanos) {
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - sinceNanos) >= request.timeoutMs();
   }
 
   /** Refuses the queued appends and returns all memory to the node. */
@@ -350,8 +388,20 @@ final class KeyedLeader {
       refuse(removeFirst().append(), error, message);
     }
     while (!unread.isEmpty()) {
-      refuse(removeUnread(), error, message);
+      abandonFirst(error, message);
     }
+  }
+
+  /** The answer frees the batch's buffer, so it waits for a thread that still reads from it. */
+  private void abandonFirst(ErrorCode error, @Nullable String message) {
+    CompletableFuture<?> readEnd = reader.abandon();
+    PendingAppend first = removeUnread();
+    leader.refuse(
+        first.request().firstBatch(),
+        result ->
+            Callbacks.onComplete(readEnd, (value, failure) -> first.listener().accept(result)),
+        error,
+        message);
   }
 
   private PendingAppend removeUnread() {

@@ -121,6 +121,7 @@ public final class BatchValidator {
           bytesOf(storable),
           1,
           storable.recordsCount(),
+          recordBytes,
           maxTimestamp,
           logAppendTime ? nowMs : RecordBatch.NO_TIMESTAMP,
           !isKept);

@@ -13,6 +13,7 @@ public final class ValidatedBatches {
   private final ByteBuffer buffer;
   private final int batchCount;
   private final int recordCount;
+  private final long decompressedBytes;
   private final long maxTimestamp;
   private final long logAppendTimeMs;
   private final boolean isRewritten;
@@ -21,12 +22,14 @@ public final class ValidatedBatches {
       ByteBuffer buffer,
       int batchCount,
       int recordCount,
+      long decompressedBytes,
       long maxTimestamp,
       long logAppendTimeMs,
       boolean isRewritten) {
     this.buffer = buffer;
     this.batchCount = batchCount;
     this.recordCount = recordCount;
+    this.decompressedBytes = decompressedBytes;
     this.maxTimestamp = maxTimestamp;
     this.logAppendTimeMs = logAppendTimeMs;
     this.isRewritten = isRewritten;
@@ -44,6 +47,11 @@ public final class ValidatedBatches {
 
   public int sizeInBytes() {
     return buffer.remaining();
+  }
+
+  /** About the size of the batches without compression. */
+  public long decompressedBytes() {
+    return decompressedBytes;
   }
 
   public int batchCount() {

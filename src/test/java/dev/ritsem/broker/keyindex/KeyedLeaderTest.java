@@ -42,6 +42,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
+import dev.ritsem.wire.record.ValidatedBatches;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
@@ -54,6 +55,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +85,8 @@ class KeyedLeaderTest {
   private KeyIndexMemory memory = new KeyIndexMemory(2L << 30);
   private KeyIndexTasks tasks;
   private KeyedLeader keyed;
+  private ConditionsReader reader;
+  private int readerWakes;
 
   @BeforeEach
   void beginToLead() {
@@ -97,7 +101,8 @@ class KeyedLeaderTest {
             new RecordingOwner());
     tasks =
         new KeyIndexTasks(index, ID.topicId(), memory, blockingIo::add, blockingIo::add, () -> {});
-    keyed = new KeyedLeader(log, leader, tasks, memory, clock);
+    reader = new ConditionsReader(blockingIo::add, () -> readerWakes++);
+    keyed = new KeyedLeader(log, leader, tasks, reader, memory, clock);
   }
 
   @Test
@@ -182,6 +187,102 @@ class KeyedLeaderTest {
   }
 
   @Test
+  void onlySmallBatchesAreReadOnTheOwnersThread() {
+    add(malformedGzip(1_000));
+    assertThat(errorsOf(answers.next())).hasSize(1);
+
+    for (ByteBuffer large :
+        List.of(
+            malformedGzip(1 << 20),
+            KeyedBatches.of(0, Collections.nCopies(1_000, new Numbered("a", 0))))) {
+      add(large);
+      assertThat(answers.isEmpty()).isTrue();
+      assertThat(keyed.hasWork()).isFalse();
+      settle();
+      assertThat(errorsOf(answers.next())).isNotEmpty();
+    }
+  }
+
+  @Test
+  void aSmallBatchWaitsBehindALargeOneWhoseEndWakesTheOwner() {
+    append(new Numbered("a", 1));
+    add(pipelined(0, 1_000, 1));
+    add(pipelined(1_000, 1_001, 1));
+    assertThat(log.view().logEndOffset()).isOne();
+
+    readerWakes = 0;
+    blockingIo.remove().run();
+    assertThat(readerWakes).isOne();
+    keyed.proceed();
+
+    assertThat(log.view().logEndOffset()).isEqualTo(1_002);
+  }
+
+  @Test
+  void batchesThatExpireUnreadLeaveOneTaskForTheNextBatch() {
+    for (int i = 0; i < 3; i++) {
+      add(malformedGzip(1 << 20));
+      clock.advanceMs(TIMEOUT_MS);
+      keyed.expire();
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    }
+    add(manyKeys(1_000));
+    assertThat(blockingIo).hasSize(1);
+
+    settle();
+
+    assertThat(log.view().logEndOffset()).isEqualTo(1_000);
+  }
+
+  @Test
+  void aBatchThatExpiresBehindAnotherDoesNotDisturbItsRead() {
+    add(manyKeys(1_000));
+    keyed.add(
+        new LogOwnerCommand.Append(
+            new AppendRequest(
+                KeyedBatches.validated(malformedGzip(1 << 20)), AppendRequest.ACKS_ALL, 0),
+            answers,
+            partition));
+
+    keyed.expire();
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    blockingIo.remove().run();
+    keyed.proceed();
+    blockingIo.remove().run();
+    keyed.proceed();
+
+    assertThat(log.view().logEndOffset()).isEqualTo(1_000);
+  }
+
+  /** The answer frees the request's buffer. */
+  @Test
+  void aBatchIsNotAnsweredWhileAThreadReadsIt() {
+    ByteBuffer batch = manyKeys(1_000);
+    ValidatedBatches batches = KeyedBatches.validated(batch);
+    AtomicBoolean isAnsweredEarly = new AtomicBoolean(true);
+    reader.read(
+        batches,
+        () -> {
+          keyed.close(ErrorCode.NOT_LEADER_OR_FOLLOWER, "deposed");
+          isAnsweredEarly.set(!answers.isEmpty());
+          return ConditionalBatch.of(batches, Long.MAX_VALUE, false);
+        });
+    add(batch);
+
+    blockingIo.remove().run();
+
+    assertThat(isAnsweredEarly).isFalse();
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  private static ByteBuffer malformedGzip(int valueBytes) {
+    return KeyedBatches.of(
+        new BatchBuilder(Compression.GZIP),
+        0,
+        List.of(new Numbered("a", 0, "x".repeat(valueBytes))));
+  }
+
+  @Test
   void aBatchWithoutMemoryIsNotRead() {
     useSmallestHeap();
     assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
@@ -197,6 +298,7 @@ class KeyedLeaderTest {
     useSmallestHeap();
 
     add(KeyedBatches.of(0, Collections.nCopies(1_000, new Numbered("a", 0))));
+    settle();
 
     assertThat(errorsOf(answers.next())).isNotEmpty();
     assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
@@ -275,6 +377,8 @@ class KeyedLeaderTest {
     for (int i = 0; i <= KeyedLeader.PENDING_RECORDS_MAX / KeySequences.BATCH_RECORDS_MAX; i++) {
       add(largest);
     }
+    blockingIo.remove().run();
+    keyed.proceed();
     assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
     assertThat(
             IntStream.range(0, KeyIndexTasks.PENDING_MAX)
@@ -380,6 +484,7 @@ class KeyedLeaderTest {
             new BatchBuilder(Compression.GZIP),
             0,
             List.of(new Numbered("a", 1, "x".repeat(RecordIterator.BOUNDED_BYTES_MAX)))));
+    settle();
 
     assertThat(List.of(answers.next().error(), answers.next().error()))
         .containsOnly(ErrorCode.RECORD_LIST_TOO_LARGE);
@@ -406,7 +511,7 @@ class KeyedLeaderTest {
     assertThat(answers.next().isStored()).isTrue();
   }
 
-  /** Each event loop may do this at the same time. */
+  /** Several threads may do this at the same time. */
   @Test
   void aRecordThatIsTooLargeForTheHeapIsNotRead() {
     useSmallestHeap();
@@ -419,6 +524,7 @@ class KeyedLeaderTest {
     long before = threads.getCurrentThreadAllocatedBytes();
 
     add(batch);
+    settle();
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10 << 20);
     assertThat(answers.next().error()).isEqualTo(ErrorCode.RECORD_LIST_TOO_LARGE);
@@ -436,6 +542,7 @@ class KeyedLeaderTest {
     long before = threads.getCurrentThreadAllocatedBytes();
 
     add(batch);
+    settle();
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10 << 20);
     assertThat(answers.next().error()).isEqualTo(ErrorCode.RECORD_LIST_TOO_LARGE);
@@ -590,10 +697,16 @@ class KeyedLeaderTest {
   }
 
   private static ByteBuffer pipelined(int from, int to) {
+    return pipelined(from, to, 0);
+  }
+
+  private static ByteBuffer pipelined(int from, int to, long earlierRecords) {
     return KeyedBatches.of(
         new BatchBuilder(Compression.NONE).producer(1, (short) 0, from),
         0,
-        IntStream.range(from, to).mapToObj(i -> new Numbered("a", i + 1L)).toList());
+        IntStream.range(from, to)
+            .mapToObj(i -> new Numbered("a", earlierRecords + i + 1))
+            .toList());
   }
 
   private static ByteBuffer manyKeys(int count) {

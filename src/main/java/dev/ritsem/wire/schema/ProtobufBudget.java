@@ -1,24 +1,20 @@
 package dev.ritsem.wire.schema;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.Any;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.WireFormat;
-import com.google.protobuf.util.JsonFormat;
 import dev.ritsem.base.limit.OperationLimit;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProtobufBudget {
   static final String ANY = "google.protobuf.Any";
+  static final FieldDescriptor URL = Any.getDescriptor().findFieldByName("type_url");
 
   /** Fixed, because it decides on the normalized form of a schema. */
   private static final long OPTIONS_BYTES_MAX = 32_000_000;
@@ -53,6 +50,9 @@ final class ProtobufBudget {
    */
   private static final int BYTES_PER_ESCAPED_BYTE = 40;
 
+  /** An error quotes a value of JSON several times, with six characters for U+2028 and U+2029. */
+  private static final int BYTES_PER_SEPARATOR = 60;
+
   private static final String FIELD_MASK = "google.protobuf.FieldMask";
 
   /** The parser splits a mask at commas, however they are written. */
@@ -68,7 +68,6 @@ final class ProtobufBudget {
   private static final int DEPTH_MAX = 100;
 
   private final ExtensionRegistry extensions;
-  private final JsonFormat.TypeRegistry types;
   private final long bytesMax;
   private long bytes;
   private long openFields;
@@ -80,7 +79,6 @@ final class ProtobufBudget {
   /** What a message has so far. All occurrences of a singular field are merged into one message. */
   private static final class Merged {
     final Map<FieldDescriptor, Merged> singular = new HashMap<>();
-    final Any.Builder any = Any.newBuilder();
 
     /** protobuf-java copies them at each further occurrence. */
     long unknownFields;
@@ -92,24 +90,18 @@ final class ProtobufBudget {
     }
   }
 
-  /**
-   * @param types those that an {@code Any} may hold
-   */
-  ProtobufBudget(ExtensionRegistry extensions, JsonFormat.TypeRegistry types) {
-    this(extensions, types, VALUE_BYTES_MAX);
+  ProtobufBudget(ExtensionRegistry extensions) {
+    this(extensions, VALUE_BYTES_MAX);
   }
 
-  private ProtobufBudget(
-      ExtensionRegistry extensions, JsonFormat.TypeRegistry types, long bytesMax) {
+  private ProtobufBudget(ExtensionRegistry extensions, long bytesMax) {
     this.extensions = extensions;
-    this.types = types;
     this.bytesMax = bytesMax;
   }
 
   /** For all options of a file. */
   static ProtobufBudget ofOptions(ExtensionRegistry extensions) {
-    return new ProtobufBudget(
-        extensions, JsonFormat.TypeRegistry.getEmptyTypeRegistry(), OPTIONS_BYTES_MAX);
+    return new ProtobufBudget(extensions, OPTIONS_BYTES_MAX);
   }
 
   /**
@@ -160,14 +152,13 @@ final class ProtobufBudget {
             .mapToLong(field -> field.getName().length())
             .max()
             .orElse(0);
-    long required = types.stream().mapToLong(type -> required(type).size()).max().orElse(0);
+    long required =
+        types.stream()
+            .mapToLong(
+                type -> type.getFields().stream().filter(FieldDescriptor::isRequired).count())
+            .max()
+            .orElse(0);
     return required * (MISSING_FIELD_BYTES + DEPTH_MAX * longestName);
-  }
-
-  private static Set<FieldDescriptor> required(Descriptor type) {
-    return type.getFields().stream()
-        .filter(FieldDescriptor::isRequired)
-        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /**
@@ -184,17 +175,38 @@ final class ProtobufBudget {
             + elementBytes * COMMA.matcher(text).results().count());
   }
 
-  /**
-   * Counts an encoded message.
-   *
-   * @throws SchemaLimitException if it has too many parts or levels
-   */
-  void addMessage(Descriptor type, ByteBuffer encoded) throws IOException {
-    addMessage(type, CodedInputStream.newInstance(encoded.duplicate()), new Merged(), 0, 0);
+  /** Counts the characters of JSON that grow if an error quotes them. */
+  void addSeparators(String json) {
+    add(BYTES_PER_SEPARATOR * json.chars().filter(c -> c == 0x2028 || c == 0x2029).count());
   }
 
-  private void addMessage(
-      Descriptor type, CodedInputStream in, Merged merged, int depth, long pathLength)
+  /** Counts the type URLs in JSON, which the parser splits at each slash. */
+  void addUrls(String json) throws IOException {
+    try (JsonParser parser = JsonText.parser(json)) {
+      boolean isUrl = false;
+      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        if (isUrl && token == JsonToken.VALUE_STRING) {
+          add(sizeOfEscaping(parser.getTextLength()));
+        }
+        // The parser takes a list of one text for that text.
+        if (token != JsonToken.START_ARRAY) {
+          isUrl = token == JsonToken.FIELD_NAME && parser.currentName().equals("@type");
+        }
+      }
+    }
+  }
+
+  /**
+   * Counts an encoded message. The content of an {@code Any} counts only as bytes.
+   *
+   * @param depth how many messages it is in
+   * @throws SchemaLimitException if it has too many parts or levels
+   */
+  void addMessage(Descriptor type, CodedInputStream in, int depth) throws IOException {
+    addMessage(type, in, new Merged(), depth);
+  }
+
+  private void addMessage(Descriptor type, CodedInputStream in, Merged merged, int depth)
       throws IOException {
     if (depth > DEPTH_MAX) {
       throw new SchemaLimitException(
@@ -203,9 +215,8 @@ final class ProtobufBudget {
     boolean wasInOptions = isInOptions;
     isInOptions |= type.getName().endsWith("Options");
     add(sizeOf(type) + MESSAGE_BYTES * merged.unknownFields);
+    add(type.getOptions().getMapEntry() ? sizeOfDefaults(type) : 0);
     open(type);
-    Any.Builder any = type.equals(Any.getDescriptor()) ? merged.any : null;
-    Set<FieldDescriptor> missing = required(type);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       FieldDescriptor field = field(type, tag);
       int wireType = WireFormat.getTagWireType(tag);
@@ -214,7 +225,6 @@ final class ProtobufBudget {
         throw new IOException("the value has a group, which is not supported");
       }
       if (field != null) {
-        missing.remove(field);
         addNames(field, 1);
       }
       if (field != null && isEnum(field) && wireType == WireFormat.WIRETYPE_VARINT) {
@@ -226,19 +236,9 @@ final class ProtobufBudget {
       } else if (wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         add(SCALAR_BYTES);
         in.skipField(tag);
-      } else if (any != null) {
-        ByteString content = in.readBytes();
-        boolean isUrl = field.getNumber() == Any.TYPE_URL_FIELD_NUMBER;
-        add(SCALAR_BYTES + content.size() + (isUrl ? sizeOfEscaping(content.size()) : 0));
-        any.setField(field, isUrl ? content.toStringUtf8() : content);
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
         int outer = in.pushLimit(in.readRawVarint32());
-        addMessage(
-            field.getMessageType(),
-            in,
-            merged.of(field),
-            depth + 1,
-            pathLength + field.getName().length());
+        addMessage(field.getMessageType(), in, merged.of(field), depth + 1);
         in.popLimit(outer);
       } else if (isEnum(field)) {
         int outer = in.pushLimit(in.readRawVarint32());
@@ -253,18 +253,24 @@ final class ProtobufBudget {
         addNames(field, field.isPackable() ? length : 0);
         add(field.isPackable() ? (long) SCALAR_BYTES * length : SCALAR_BYTES + length);
         add(type.getFullName().equals(FIELD_MASK) ? (long) BYTES_PER_ESCAPED_BYTE * length : 0);
+        add(field.equals(URL) ? sizeOfEscaping(length) : 0);
       }
     }
     isInOptions = wasInOptions;
-    if (any != null) {
-      addPacked(any.build(), depth);
-    }
     openFields -= type.getFields().size();
-    missing.forEach(
-        field -> add(MISSING_FIELD_BYTES + 2 * (pathLength + field.getName().length())));
   }
 
-  /** URLs are printed one after the other, so only the longest counts. */
+  /** An entry of a map gets defaults for what it lacks, and a default message is a new one. */
+  private static long sizeOfDefaults(Descriptor entry) {
+    long size = 0;
+    for (FieldDescriptor field : entry.getFields()) {
+      boolean isMessage = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+      size += isMessage ? sizeOf(field.getMessageType()) : SCALAR_BYTES;
+    }
+    return size;
+  }
+
+  /** URLs are split and printed one after the other, so only the longest counts. */
   private long sizeOfEscaping(int urlBytes) {
     int more = Math.max(0, urlBytes - longestUrlBytes);
     longestUrlBytes += more;
@@ -301,15 +307,6 @@ final class ProtobufBudget {
       add(
           SCALAR_BYTES
               + (countsNames ? (long) BYTES_PER_NAME_CHARACTER * known.getName().length() : 0));
-    }
-  }
-
-  private void addPacked(Any any, int depth) throws IOException {
-    // Each occurrence of a merged Any searches it again.
-    add(any.getTypeUrl().length());
-    Descriptor type = types.find(any.getTypeUrl().substring(any.getTypeUrl().lastIndexOf('/') + 1));
-    if (type != null) {
-      addMessage(type, any.getValue().newCodedInput(), new Merged(), depth + 1, 0);
     }
   }
 

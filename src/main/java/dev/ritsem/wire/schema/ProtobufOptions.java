@@ -12,6 +12,7 @@ import com.squareup.wire.schema.internal.parser.OptionElement.Kind;
 import com.squareup.wire.schema.internal.parser.OptionElement.OptionPrimitive;
 import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.PeakMemory;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -69,8 +70,9 @@ final class ProtobufOptions {
         memory.add(budget.bytes() - counted);
         Message.Builder one = target.getDefaultInstanceForType().newBuilderForType();
         TextFormat.merge(name + ": " + value, extensions, one);
-        target.mergeFrom(one.buildPartial());
-      } catch (TextFormat.ParseException | SchemaLimitException e) {
+        // As bytes, because merging a message lists all required fields that are still missing.
+        target.mergeFrom(one.buildPartial().toByteString(), extensions);
+      } catch (IOException | SchemaLimitException e) {
         target.addRepeatedField(
             target.getDescriptorForType().findFieldByName("uninterpreted_option"),
             UninterpretedOption.newBuilder()
@@ -81,6 +83,10 @@ final class ProtobufOptions {
                 .setAggregateValue(value)
                 .build());
       }
+    }
+    String missing = ProtobufRequiredFields.problemOf(target.buildPartial());
+    if (missing != null) {
+      throw new SchemaLimitException("its options are " + missing);
     }
   }
 

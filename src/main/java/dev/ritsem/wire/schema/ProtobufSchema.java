@@ -2,10 +2,10 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.ExtensionRegistry;
-import com.google.protobuf.util.JsonFormat;
 import com.squareup.wire.schema.Linker;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.ProtoFile;
@@ -151,10 +151,15 @@ final class ProtobufSchema implements ParsedSchema {
 
   private static String textOf(byte[] descriptor, ExtensionRegistry options)
       throws IOException, InvalidSchemaException {
-    new ProtobufBudget(options, JsonFormat.TypeRegistry.getEmptyTypeRegistry())
+    new ProtobufBudget(options)
         .countingNames()
-        .addMessage(FileDescriptorProto.getDescriptor(), ByteBuffer.wrap(descriptor));
-    FileDescriptorProto file = FileDescriptorProto.parseFrom(descriptor, options);
+        .addMessage(
+            FileDescriptorProto.getDescriptor(), CodedInputStream.newInstance(descriptor), 0);
+    FileDescriptorProto file = FileDescriptorProto.parser().parsePartialFrom(descriptor, options);
+    String missing = ProtobufRequiredFields.problemOf(file);
+    if (missing != null) {
+      throw new IOException("it is " + missing);
+    }
     ProtobufDescriptorReader.checkNames(file);
     String text = ProtobufText.canonical(ProtobufDescriptorReader.read(file));
     SchemaType.PROTOBUF.checkWeight(text, List.of());

@@ -11,15 +11,15 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of one file. In front of a message stands which one of the file's it is: the number
@@ -31,7 +31,7 @@ final class ProtobufValues {
   private static final Pattern ESCAPED_ASCII = Pattern.compile("\\\\u00[4-7]");
 
   private final List<Descriptor> topLevel;
-  private final JsonFormat.TypeRegistry types;
+  private final TypeRegistry types;
   private final long largestBytes;
   private final long missingBytes;
   private final long constantBytes;
@@ -41,7 +41,7 @@ final class ProtobufValues {
 
   ProtobufValues(ProtobufFiles files) {
     this.topLevel = files.main().getMessageTypes();
-    this.types = JsonFormat.TypeRegistry.newBuilder().add(files.messages()).build();
+    this.types = TypeRegistry.newBuilder().add(files.messages()).build();
     this.largestBytes = ProtobufBudget.sizeOfLargest(files.messages());
     this.missingBytes = ProtobufBudget.sizeOfMissing(files.messages());
     this.constantBytes = ProtobufBudget.sizeOfUnknownConstant(files.messages());
@@ -58,7 +58,7 @@ final class ProtobufValues {
       throw new IOException(
           "the schema defines %s; import the standard type instead".formatted(forged.get(0)));
     }
-    return new ProtobufBudget(ExtensionRegistry.getEmptyRegistry(), types);
+    return new ProtobufBudget(ExtensionRegistry.getEmptyRegistry());
   }
 
   /** The bytes of the first message of the file, for a value in Protobuf's JSON mapping. */
@@ -67,7 +67,12 @@ final class ProtobufValues {
     try {
       // The parser checks the required fields of an Any, whose key may be written with escapes.
       boolean mayHaveAny = json.contains("@type") || ESCAPED_ASCII.matcher(json).find();
-      budget().addText(json, largestBytes + (mayHaveAny ? missingBytes : 0), constantBytes);
+      ProtobufBudget budget = budget();
+      budget.addText(json, largestBytes + (mayHaveAny ? missingBytes : 0), constantBytes);
+      budget.addSeparators(json);
+      if (mayHaveAny) {
+        budget.addUrls(json);
+      }
     } catch (SchemaLimitException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -77,31 +82,15 @@ final class ProtobufValues {
       // Without the cause, whose message can quote the whole value.
       throw new IOException(ValueCheck.cut(String.valueOf(e.getMessage())));
     }
-    if (!message.isInitialized()) {
-      throw new IOException("the value is missing " + firstMissing(message));
+    Message built = message.buildPartial();
+    String missing = ProtobufRequiredFields.problemOf(built);
+    if (missing != null) {
+      throw new IOException("the value is " + missing);
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     bytes.write(0);
-    message.buildPartial().writeTo(bytes);
+    built.writeTo(bytes);
     return bytes.toByteArray();
-  }
-
-  /** The path of one missing required field; a list of all can be far larger than the value. */
-  private static String firstMissing(MessageOrBuilder message) {
-    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      if (field.isRequired() && !message.hasField(field)) {
-        return field.getName();
-      }
-    }
-    for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
-      for (Object value :
-          field.getValue() instanceof List<?> all ? all : List.of(field.getValue())) {
-        if (value instanceof Message inner && !inner.isInitialized()) {
-          return field.getKey().getName() + "." + firstMissing(inner);
-        }
-      }
-    }
-    return "a required field";
   }
 
   /** Reads all that is left of a value. */
@@ -115,12 +104,58 @@ final class ProtobufValues {
       type = at(type.getNestedTypes(), ZigZag.readInt(value));
     }
     try {
-      budget().addMessage(type, value);
-      return DynamicMessage.parseFrom(type, ByteString.copyFrom(value));
+      return parse(type, ByteString.copyFrom(value), budget(), 0);
     } catch (InvalidProtocolBufferException e) {
       throw new IOException(
           "the value is not a valid %s: %s".formatted(type.getFullName(), e.getMessage()), e);
     }
+  }
+
+  private Message parse(Descriptor type, ByteString encoded, ProtobufBudget budget, int depth)
+      throws IOException {
+    budget.addMessage(type, encoded.newCodedInput(), depth);
+    Message message = DynamicMessage.newBuilder(type).mergeFrom(encoded).buildPartial();
+    String missing = ProtobufRequiredFields.problemOf(message);
+    if (missing != null) {
+      throw new InvalidProtocolBufferException(missing);
+    }
+    if (types.find(ProtobufBudget.ANY) != null) {
+      parsePacked(message, budget, depth);
+    }
+    return message;
+  }
+
+  /** The printer parses the content of each {@code Any} without limits, so that is tried first. */
+  private void parsePacked(Message message, ProtobufBudget budget, int depth) throws IOException {
+    Descriptor packed = packedType(message);
+    if (packed != null) {
+      Object content = message.getField(message.getDescriptorForType().findFieldByName("value"));
+      parse(packed, (ByteString) content, budget, depth + 1);
+    }
+    for (Object field : message.getAllFields().values()) {
+      for (Object value : field instanceof List<?> all ? all : List.of(field)) {
+        if (value instanceof Message inner) {
+          parsePacked(inner, budget, depth + 1);
+        }
+      }
+    }
+  }
+
+  /**
+   * What an {@code Any} holds, by the printer's own lookup. Null if unknown, or for other types.
+   */
+  private @Nullable Descriptor packedType(Message message) {
+    try {
+      return isAny(message)
+          ? types.getDescriptorForTypeUrl((String) message.getField(ProtobufBudget.URL))
+          : null;
+    } catch (InvalidProtocolBufferException notAUrl) {
+      return null;
+    }
+  }
+
+  private static boolean isAny(Message message) {
+    return message.getDescriptorForType().equals(ProtobufBudget.URL.getContainingType());
   }
 
   private static Descriptor at(List<Descriptor> messages, int index) throws IOException {
@@ -169,7 +204,7 @@ final class ProtobufValues {
   /** Writes a message for people: with the names of the schema, and all numbers as numbers. */
   void writeReadable(Message message, JsonGenerator out) throws IOException {
     Descriptor type = message.getDescriptorForType();
-    if (isWellKnown(type) && !holdsUnknownType(message)) {
+    if (isWellKnown(type) && (!isAny(message) || packedType(message) != null)) {
       writeStandard(message, out);
       return;
     }
@@ -191,15 +226,6 @@ final class ProtobufValues {
   /** Whether JSON has a form of its own for a type, such as a text for a {@code Timestamp}. */
   static boolean isWellKnown(Descriptor type) {
     return KnownProtoFiles.STANDARD.containsKey(type.getFile().getName());
-  }
-
-  private boolean holdsUnknownType(Message message) {
-    Descriptor type = message.getDescriptorForType();
-    if (!type.getFullName().equals(ProtobufBudget.ANY)) {
-      return false;
-    }
-    String url = (String) message.getField(type.findFieldByName("type_url"));
-    return types.find(url.substring(url.lastIndexOf('/') + 1)) == null;
   }
 
   private void writeField(FieldDescriptor field, Object value, JsonGenerator out)

@@ -336,7 +336,7 @@ class SchemaLimitsTest {
       value.put((byte) 0x0A).put((byte) 0);
     }
 
-    assertThat(schema.problemOf(value.flip())).contains("would take more than");
+    assertThat(schema.problemOf(value.flip())).endsWith("missing required fields, such as b.f1");
   }
 
   /** Inside of n.R0, Avro takes "R0" for the type without a namespace. */

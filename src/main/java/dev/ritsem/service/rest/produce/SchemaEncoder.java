@@ -17,6 +17,7 @@ import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.registryclient.ValueEncoder;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaLimitException;
+import dev.ritsem.wire.schema.SchemaType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -54,6 +55,12 @@ public final class SchemaEncoder {
    * as large.
    */
   private static final int JSON_BYTES_MAX = 4_000_000;
+
+  /**
+   * What Protobuf's parser can take for a byte of JSON, if its error quotes the whole value.
+   * Measured.
+   */
+  private static final long PROTOBUF_BYTES_PER_BYTE = 16;
 
   /** As much as a request may write. Encoding can make a value four times as large. */
   private static final int ENCODED_BYTES_MAX = 10_000_000;
@@ -140,6 +147,7 @@ public final class SchemaEncoder {
     private final SchemaFinder finder;
     private final PeakMemory keyMemory;
     private final PeakMemory valueMemory;
+    private final PeakMemory jsonMemory;
     private final List<EncodedRecord> done = new ArrayList<>();
     private Lookup key = Lookup.NONE;
     private Lookup value = Lookup.NONE;
@@ -151,6 +159,7 @@ public final class SchemaEncoder {
       this.finder = finder;
       this.keyMemory = budget.newPeakMemory(account);
       this.valueMemory = budget.newPeakMemory(account);
+      this.jsonMemory = budget.newPeakMemory(account);
     }
 
     CompletionStage<List<EncodedRecord>> next() {
@@ -224,6 +233,7 @@ public final class SchemaEncoder {
                 record,
                 record.key().schema() == null ? Lookup.NONE : key,
                 record.value().schema() == null ? Lookup.NONE : value,
+                jsonMemory,
                 isTimeUp);
         encodedBytes += encoded.record().bytes();
         if (encodedBytes > ENCODED_BYTES_MAX) {
@@ -242,15 +252,15 @@ public final class SchemaEncoder {
   }
 
   private static EncodedRecord encoded(
-      TypedRecord sent, Lookup key, Lookup value, BooleanSupplier isTimeUp) {
+      TypedRecord sent, Lookup key, Lookup value, PeakMemory memory, BooleanSupplier isTimeUp) {
     RecordToWrite record = sent.record();
     try {
       return new EncodedRecord(
           sent,
           new RecordToWrite(
               record.partition(),
-              encoded(key, record.key(), isTimeUp),
-              encoded(value, record.value(), isTimeUp),
+              encoded(key, record.key(), memory, isTimeUp),
+              encoded(value, record.value(), memory, isTimeUp),
               record.headers(),
               record.timestampMs()),
           key.version(),
@@ -263,7 +273,7 @@ public final class SchemaEncoder {
 
   // Values that do not fit make the libraries throw many kinds of exceptions.
   private static @Nullable ByteBuffer encoded(
-      Lookup found, @Nullable ByteBuffer json, BooleanSupplier isTimeUp) {
+      Lookup found, @Nullable ByteBuffer json, PeakMemory memory, BooleanSupplier isTimeUp) {
     if (found.fault() != null) {
       throw found.fault();
     }
@@ -280,7 +290,10 @@ public final class SchemaEncoder {
               "a value with a schema must not exceed %,d bytes as JSON",
               JSON_BYTES_MAX));
     }
-    try {
+    try (memory) {
+      if (schema.type() == SchemaType.PROTOBUF) {
+        memory.hold(PeakMemory.Buffer.SHOWN, PROTOBUF_BYTES_PER_BYTE * json.remaining());
+      }
       byte[] value =
           schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString(), isTimeUp);
       return ByteBuffer.allocate(PREFIX_BYTES + value.length)
@@ -288,6 +301,8 @@ public final class SchemaEncoder {
           .putInt(known.id())
           .put(value)
           .flip();
+    } catch (PeakMemory.NoMemoryNow e) {
+      throw HttpException.logged(e);
     } catch (SchemaLimitException e) {
       throw new HttpException(TOO_LONG, "a value is too large: " + e.getMessage());
     } catch (IOException | RuntimeException e) {

@@ -98,6 +98,47 @@ class SchemaEncoderTest {
     assertThat(encoded.get(0).fault()).hasMessageContaining("took too long");
   }
 
+  @Test
+  void aLargeProtobufValueIsChargedWhileItIsEncoded() throws Exception {
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    assertThat(encodeText(budget, 200_000).fault()).isNull();
+
+    var unused =
+        budget
+            .transients()
+            .pin(new RequestAccess(new SomeRequest("ada"), null).account(), budget.limit());
+
+    assertThat(encodeText(budget, 100_000).fault()).isNull();
+    assertThat(encodeText(budget, 200_000).fault())
+        .isInstanceOfSatisfying(
+            HttpException.class, fault -> assertThat(fault.status()).isEqualTo(503));
+  }
+
+  private static EncodedRecord encodeText(MemoryBudget budget, int length) throws Exception {
+    RegistryReply schema =
+        RegistryReply.json(
+            Map.of(
+                "subject", "rides-value",
+                "schemaType", "PROTOBUF",
+                "schema", "message M { optional string s = 1; }"));
+    ByteBuffer json = UTF_8.encode("{\"s\":\"" + "a".repeat(length) + "\"}");
+    TypedRecord record =
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.PROTOBUF)
+            .typed(new RecordToWrite(0, null, json, List.of(), null));
+    return new SchemaEncoder(
+            user ->
+                new RemoteRegistry(
+                    (broker, api, request, version) ->
+                        CompletableFuture.completedFuture(schema.toEnvelope()),
+                    new BrokerId(1)),
+            budget,
+            new ManualClock(0))
+        .encode(new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", List.of(record))
+        .toCompletableFuture()
+        .get(60, TimeUnit.SECONDS)
+        .get(0);
+  }
+
   /** Each holds its parsed schemas, which can be a million times as large as the request. */
   @Test
   void onlyTwoRequestsOfAUserAreEncodedAtATime() throws Exception {

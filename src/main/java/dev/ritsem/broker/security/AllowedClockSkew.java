@@ -1,6 +1,7 @@
 package dev.ritsem.broker.security;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +21,12 @@ import java.util.stream.Stream;
  */
 final class AllowedClockSkew {
   private static final long DEFAULT_S = 300;
+  private static final String MAC_OS_FILE = "Library/Preferences/edu.mit.Kerberos";
 
   private static final Pattern LINE =
       Pattern.compile(
-          "(?m)^\\s*(?:clockskew\\s*=\\s*[\"']?\\+?(\\d{1,10})|include(?:dir)? +(\\S.*))");
+          "(?m)^(?![ \\t]*[#;])(?:.*clockskew\\s*=[\\s\"'+]*(?:0x(?<hex>\\p{XDigit}+)|(?<decimal>\\d+))"
+              + "|\\s*include(?:dir)? +(?<included>\\S.*))");
 
   private AllowedClockSkew() {}
 
@@ -35,6 +38,8 @@ final class AllowedClockSkew {
             ? List.of(Path.of(named))
             : List.of(
                 Path.of(System.getProperty("java.home"), "conf", "security", "krb5.conf"),
+                Path.of(System.getProperty("user.home"), MAC_OS_FILE),
+                Path.of("/", MAC_OS_FILE),
                 Path.of("/etc/krb5.conf")));
   }
 
@@ -57,10 +62,10 @@ final class AllowedClockSkew {
         }
         Matcher line = LINE.matcher(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         while (line.find()) {
-          if (line.group(1) != null) {
-            seconds = Math.max(seconds, Long.parseLong(line.group(1)));
+          if (line.group("included") != null) {
+            unread.add(Path.of(line.group("included").strip()));
           } else {
-            unread.add(Path.of(line.group(2).strip()));
+            seconds = Math.max(seconds, secondsIn(line));
           }
         }
       } catch (IOException e) {
@@ -68,5 +73,13 @@ final class AllowedClockSkew {
       }
     }
     return Duration.ofSeconds(seconds);
+  }
+
+  /** The JDK has it as an int. */
+  private static long secondsIn(Matcher line) {
+    String hex = line.group("hex");
+    BigInteger value =
+        hex != null ? new BigInteger(hex, 16) : new BigInteger(line.group("decimal"));
+    return value.min(BigInteger.valueOf(Integer.MAX_VALUE)).longValue();
   }
 }

@@ -4,9 +4,11 @@ import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.Sha256;
 import dev.ritsem.base.limit.Limiter;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
 
 /**
  * A bounded cache of the Kerberos authenticators that have been used (RFC 4120, section 3.2.3). No
@@ -28,12 +30,15 @@ final class ReplayCache {
   /** A principal has few entries while it holds less than this part of the room. */
   private static final int SMALL_PART = 1_024;
 
-  private record Use(String principal, long expiryMs) {}
+  private record Use(long hash, String principal, long expiryMs) {}
 
   private final long entriesMax;
 
-  /** By a hash of the authenticator, the oldest first. Guarded by this. */
-  private final Map<Long, Use> used = new LinkedHashMap<>();
+  /** The hashes of the authenticators. Guarded by this, like all below. */
+  private final Set<Long> used = new HashSet<>();
+
+  /** Not in the order of arrival, because the clock can be set back. */
+  private final Queue<Use> byExpiry = new PriorityQueue<>(Comparator.comparingLong(Use::expiryMs));
 
   private final Limiter<String> entries = new Limiter<>();
 
@@ -49,7 +54,7 @@ final class ReplayCache {
   synchronized Admission admit(String principal, byte[] authenticator, long nowMs, long validMs) {
     expire(nowMs);
     long hash = ByteBuffer.wrap(Sha256.of(authenticator)).getLong();
-    if (used.containsKey(hash)) {
+    if (used.contains(hash)) {
       return Admission.REPLAYED;
     }
     // Active Directory issues tickets for a name in any letter case. Entries share one string.
@@ -59,18 +64,16 @@ final class ReplayCache {
     if (!entries.tryAcquire(owner, 1, entriesMax, Math.max(left, entriesMax / SMALL_PART))) {
       return Admission.TOO_MANY;
     }
-    used.put(hash, new Use(owner, nowMs + validMs));
+    used.add(hash);
+    byExpiry.add(new Use(hash, owner, nowMs + validMs));
     return Admission.ADMITTED;
   }
 
   private void expire(long nowMs) {
-    for (Iterator<Use> uses = used.values().iterator(); uses.hasNext(); ) {
-      Use oldest = uses.next();
-      if (oldest.expiryMs() >= nowMs) {
-        return;
-      }
-      uses.remove();
-      entries.release(oldest.principal(), 1);
+    while (!byExpiry.isEmpty() && byExpiry.element().expiryMs() < nowMs) {
+      Use expired = byExpiry.remove();
+      used.remove(expired.hash());
+      entries.release(expired.principal(), 1);
     }
   }
 }

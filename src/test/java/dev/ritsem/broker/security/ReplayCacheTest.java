@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplayCacheTest {
   private static final int ENTRIES = 8_192;
@@ -44,6 +46,24 @@ class ReplayCacheTest {
     Files.writeString(directory.resolve("site.conf"), "[libdefaults]\n  clockskew = 900\n");
 
     assertThat(AllowedClockSkew.largestIn(List.of(main))).hasSeconds(900);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"clockskew=0x384", "clockskew = \" 900\"", "a = { clockskew = '+900'"})
+  void theClockSkewMayHaveAnyFormThatTheJdkReads(String line, @TempDir Path directory)
+      throws Exception {
+    Path file = Files.writeString(directory.resolve("krb5.conf"), "[libdefaults]\n" + line);
+
+    assertThat(AllowedClockSkew.largestIn(List.of(file))).hasSeconds(900);
+  }
+
+  @Test
+  void entriesExpireAfterTheClockWasSetBack() {
+    admit("bob", 0, 100 * VALID_MS);
+    fill("eve");
+
+    assertThat(admit("eve", ENTRIES, VALID_MS + 1)).isEqualTo(Admission.ADMITTED);
+    assertThat(admit("bob", 0, 100 * VALID_MS)).isEqualTo(Admission.REPLAYED);
   }
 
   private int fill(String principal) {

@@ -25,6 +25,7 @@ class DirectMemoryLimitTest {
       #!/usr/bin/env bash
       case "$*" in
       *-XX:+Unknown*-version) exit 1 ;;
+      *MaxRAMPercentage=75*-version) echo ' size_t MaxHeapSize = 1610612736 {product}' ;;
       *-version) echo '   size_t MaxHeapSize      = 536870912      {product} {ergonomic}'
                  echo '   size_t SoftMaxHeapSize  = 1              {manageable} {ergonomic}' ;;
       *) printf '%s\\n' "$@" ;;
@@ -68,6 +69,19 @@ class DirectMemoryLimitTest {
   }
 
   @Test
+  void aShareOfTheRamCountsInAnyVariable() throws Exception {
+    assertThat(
+            start(
+                    Map.of(
+                        "RITSEM_HEAP_OPTS",
+                        "-Xms256m",
+                        "RITSEM_NODE_OPTS",
+                        "-XX:MaxRAMPercentage=75"))
+                .lines())
+        .containsOnlyOnce(LIMIT + "3328m");
+  }
+
+  @Test
   void invalidOptionsAreLeftForTheJvmToReport() throws Exception {
     assertThat(start("RITSEM_HEAP_OPTS", "-XX:+Unknown"))
         .contains("-XX:+Unknown")
@@ -76,12 +90,15 @@ class DirectMemoryLimitTest {
 
   /** The options of the node's JVM, one on each line. */
   private String start(String variable, String options) throws Exception {
+    return start(Map.of(variable, options));
+  }
+
+  private String start(Map<String, String> variables) throws Exception {
     ProcessBuilder builder =
         new ProcessBuilder("bash", installed + "/bin/ritsem", "start").redirectErrorStream(true);
     builder.environment().keySet().retainAll(Set.of("PATH"));
-    builder
-        .environment()
-        .putAll(Map.of("JAVA_HOME", installed.toString(), "RITSEM_CDS", "off", variable, options));
+    builder.environment().putAll(Map.of("JAVA_HOME", installed.toString(), "RITSEM_CDS", "off"));
+    builder.environment().putAll(variables);
     Process launcher = builder.start();
     String output = new String(launcher.getInputStream().readAllBytes(), UTF_8);
     assertThat(launcher.waitFor()).as(output).isZero();

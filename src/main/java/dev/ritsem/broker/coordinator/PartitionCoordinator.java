@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TransactionEnd;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.AppendQueue.Batch;
@@ -493,7 +494,7 @@ final class PartitionCoordinator<
       logger.error(
           "{}: the state machine of {} failed; reloading the partition",
           leadership.id().topicPartition(),
-          failure.entityId(),
+          ClientNames.kept(failure.entityId()),
           failure.fault());
       return end();
     }

@@ -245,6 +245,7 @@ final class ClassicMember {
 
   @Override
   public String toString() {
-    return ClientNames.kept(instanceId == null ? memberId : memberId + " (" + instanceId + ")");
+    String id = ClientNames.kept(memberId);
+    return instanceId == null ? id : id + " (" + ClientNames.kept(instanceId) + ")";
   }
 }

@@ -74,7 +74,7 @@ final class ClassicState {
       logger.info(
           "Group {}: removed {} because {}",
           shortId(),
-          ClientNames.quoted(", ", removed.stream().map(ClassicMember::memberId).toList()),
+          ClientNames.quoted(", ", removed.stream().map(ClassicMember::toString).toList()),
           why);
     }
   }

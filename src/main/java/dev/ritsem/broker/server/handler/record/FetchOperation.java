@@ -316,10 +316,12 @@ final class FetchOperation implements Runnable {
       PartitionData part = new PartitionData().setPartitionIndex(wanted.key().partition());
       parts.add(part);
       read(i, wanted, part);
-      int bytes = part.records() == null ? 0 : part.records().sizeInBytes();
-      bytesRead += bytes;
-      // Most partitions have nothing to read, which spares the clock.
-      if ((bytes > 0 || part.errorCode() != ErrorCode.NONE.code()) && turns.isTimeUp()) {
+      bytesRead += part.records() == null ? 0 : part.records().sizeInBytes();
+      // Most partitions are at their end, which spares the clock. Any other may have been slow,
+      // even if it returns nothing.
+      boolean isAtEnd =
+          wanted.fetchOffset() >= part.highWatermark() && part.errorCode() == ErrorCode.NONE.code();
+      if (!isAtEnd && turns.isTimeUp()) {
         isTimeUp = true;
         answerAtOnce = true;
       }

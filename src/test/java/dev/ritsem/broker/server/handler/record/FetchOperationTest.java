@@ -154,6 +154,27 @@ class FetchOperationTest {
     assertThat(ends).containsExactly(1L, 0L, 0L);
   }
 
+  /** As when a huge batch is verified, and then does not fit. */
+  @Test
+  void aSlowReadWithoutRecordsLeavesFurtherPartitionsForTheNextRequest() {
+    List<Long> ends = new ArrayList<>();
+    LogView log =
+        Replaced.methods(
+            LogView.class,
+            slowLog.partition().view().leaderLog(-1),
+            Map.of(
+                "readCommitted",
+                all -> {
+                  clock.advanceMs(1_000);
+                  ends.add((long) all[3]);
+                  return LogRead.empty(0);
+                }));
+
+    fetchCommitted(log, 3, 1_000);
+
+    assertThat(ends).containsExactly(1L, 0L, 0L);
+  }
+
   /** As when expired records were looked for, and there is no memory to remove them. */
   @Test
   void aSlowFailureLeavesFurtherPartitionsForTheNextRequest() {

@@ -72,6 +72,10 @@ public final class PeakMemory implements AutoCloseable {
     this.account = account;
   }
 
+  public String account() {
+    return account;
+  }
+
   /** For an operation whose batches are small, or charged otherwise. */
   public static PeakMemory uncharged() {
     return new PeakMemory(null, MemoryBudget.NODE);

@@ -100,6 +100,11 @@ public interface Connection {
     return owner().toString();
   }
 
+  /** Equal for the connections whose produce requests keep their order among each other. */
+  default Object orderKey() {
+    return this;
+  }
+
   /** The services that the client's requests pass through. */
   default RequestServices services() {
     return RequestServices.NONE;

@@ -125,10 +125,9 @@ final class ConnectionTurns {
 
   /** A node gives each user a connection of its own only for these APIs. */
   private boolean mayWait(PendingRequest request) {
-    ApiKeys api = request.api();
     return !isOfNode
         || (!request.payer().equals(MemoryBudget.NODE)
-            && (api == ApiKeys.PRODUCE || api == ApiKeys.LIST_OFFSETS || api == ApiKeys.ENVELOPE));
+            && PayerTag.APIS_WITH_TURNS.contains(request.api()));
   }
 
   /** The handler of a request has returned. */

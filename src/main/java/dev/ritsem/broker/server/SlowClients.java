@@ -22,16 +22,10 @@ public final class SlowClients {
   private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Clock clock;
-  private final long rememberedNanos;
   private final Map<String, Long> slowUntil = new ConcurrentHashMap<>();
   private final Map<ScheduledExecutorService, FairExecutor> turns = new ConcurrentHashMap<>();
 
   public SlowClients(Clock clock) {
-    this(clock, REMEMBERED_NANOS);
-  }
-
-  public SlowClients(Clock clock, long rememberedNanos) {
-    this.rememberedNanos = rememberedNanos;
     this.clock = clock;
   }
 
@@ -53,7 +47,7 @@ public final class SlowClients {
   }
 
   void add(String account, long nowNanos) {
-    slowUntil.put(account, nowNanos + rememberedNanos);
+    slowUntil.put(account, nowNanos + REMEMBERED_NANOS);
   }
 
   public CompletionStage<Void> nextTurn(Connection connection, String account) {

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The endpoint that reads one page of a key's records, with a {@code ReadKey} call to the leader.
@@ -58,7 +57,7 @@ record KeyReadRoute(
 
   private CompletionStage<HttpReply> answer(HttpCall call) {
     KeyRead read = request(call);
-    KeyReader reader = new KeyReader(PayerTag.on(ApiKeys.ENVELOPE, leaders, call::owner), threads);
+    KeyReader reader = new KeyReader(PayerTag.on(leaders, call::owner), threads);
     KeyPageReply reply =
         new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()), node.clock());
     Supplier<CompletionStage<KeyPage>> page =

@@ -50,9 +50,7 @@ public final class RemoteRegistry {
 
   /** The same for a node that calls in the turn of an account; an empty one is its own. */
   RemoteRegistry paidBy(String account) {
-    return account.isEmpty()
-        ? this
-        : new RemoteRegistry(PayerTag.on(ApiKeys.ENVELOPE, brokers, () -> account), any);
+    return account.isEmpty() ? this : new RemoteRegistry(PayerTag.on(brokers, () -> account), any);
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.ritsem.wire.routing;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Message;
@@ -14,6 +15,10 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * cluster.
  */
 public final class PayerTag {
+  /** The requests that a user can make slow. A node sends them on a connection of their payer. */
+  public static final Set<ApiKeys> APIS_WITH_TURNS =
+      Set.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.LIST_OFFSETS, ApiKeys.ENVELOPE);
+
   /** Far from the tags that Apache Kafka assigns. */
   private static final int TAG = 10_062;
 
@@ -39,10 +44,10 @@ public final class PayerTag {
     return Optional.empty();
   }
 
-  /** The same brokers, with a payer in each request of one API. */
-  public static BrokerClient on(ApiKeys tagged, BrokerClient brokers, Supplier<String> payer) {
+  /** The same brokers, with a payer in each request of {@link #APIS_WITH_TURNS} that has none. */
+  public static BrokerClient on(BrokerClient brokers, Supplier<String> payer) {
     return (broker, api, request, version) -> {
-      if (api == tagged && in(request).isEmpty()) {
+      if (APIS_WITH_TURNS.contains(api) && in(request).isEmpty()) {
         add(request, payer.get());
       }
       return brokers.send(broker, api, request, version);

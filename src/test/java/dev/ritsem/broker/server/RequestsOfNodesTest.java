@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -52,6 +53,8 @@ class RequestsOfNodesTest {
     assertThat(takesTurns(nodes, slowMs, search(ADA), search("User:bob"))).isFalse();
     assertThat(takesTurns(nodes, slowMs, search(ADA), search(ADA))).isTrue();
     assertThat(takesTurns(nodes, slowMs, search(ADA), callOfAda())).isTrue();
+    assertThat(takesTurns(nodes, slowMs, search(ADA), paidBy(ADA, new FetchRequestData())))
+        .isTrue();
     assertThat(takesTurns(nodes, slowMs, callOfAda(), search(ADA))).isTrue();
     assertThat(takesTurns(nodes, slowMs, search(ADA), paidBy(ADA, new OffsetCommitRequestData())))
         .as("on a connection that users share")
@@ -172,7 +175,7 @@ class RequestsOfNodesTest {
 
   private static ByteBuffer frame(ApiMessage request) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
-    short version = (short) Math.min(9, api.latestVersion());
+    short version = (short) Math.min(api == ApiKeys.FETCH ? 12 : 9, api.latestVersion());
     return RequestEncoder.encode(api, version, 0, "broker-2", request);
   }
 

@@ -7,6 +7,7 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
+import dev.ritsem.broker.server.LocalUserCall;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestDispatcher;
@@ -83,7 +84,9 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
       throw new WireException(ErrorCode.INVALID_REQUEST, "The envelope has no principal.");
     }
     RequestFrame frame = decode(data.duplicate(), reply);
-    boolean fromHere = context.connection() instanceof InProcessConnection;
+    boolean fromHere =
+        context.connection() instanceof InProcessConnection
+            || context.connection() instanceof LocalUserCall;
     if (!fromHere && !PASSED_ON.contains(frame.api())) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST, frame.api().name + " requests cannot be forwarded.");

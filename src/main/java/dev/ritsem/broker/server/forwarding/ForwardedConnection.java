@@ -4,6 +4,7 @@ import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.RequestServices;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -33,6 +34,26 @@ record ForwardedConnection(Connection sender, EnvelopeUser user, RequestServices
   @Override
   public ScheduledExecutorService eventLoop() {
     return sender.eventLoop();
+  }
+
+  @Override
+  public Object orderKey() {
+    return List.of(sender.orderKey(), user);
+  }
+
+  @Override
+  public void onClose(Runnable listener) {
+    sender.onClose(listener);
+  }
+
+  @Override
+  public void forgetOnClose(Runnable listener) {
+    sender.forgetOnClose(listener);
+  }
+
+  @Override
+  public boolean isLost() {
+    return sender.isLost();
   }
 
   @Override

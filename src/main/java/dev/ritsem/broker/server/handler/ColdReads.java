@@ -43,6 +43,7 @@ public final class ColdReads {
 
   private final FairExecutor readers;
   private final Connection connection;
+  private final String account;
   private final Clock clock;
 
   /** Those that are not read yet. Belongs to the readers until the continuation runs. */
@@ -57,6 +58,12 @@ public final class ColdReads {
   private record ColdRead(Partition partition, long offset, int maxBytes) {}
 
   public ColdReads(FairExecutor readers, Connection connection, Clock clock) {
+    this(readers, connection, connection.account(), clock);
+  }
+
+  /** The same for a request that a node sends for a user. */
+  public ColdReads(FairExecutor readers, Connection connection, String account, Clock clock) {
+    this.account = account;
     this.readers = readers;
     this.connection = connection;
     this.clock = clock;
@@ -135,7 +142,6 @@ public final class ColdReads {
 
   private CompletableFuture<Void> readAll() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    String account = connection.account();
     Executor later = readers.continuing(account);
     readers.of(account).execute(() -> takeTurn(clock.nanoTime(), later, done));
     return done;

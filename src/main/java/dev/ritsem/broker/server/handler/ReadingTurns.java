@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds how long one fetch keeps its event loop busy. Records can take long to read, for example
@@ -19,15 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class ReadingTurns {
   private static final long READING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** Far above a turn, so that a busy machine does not make an ordinary topic slow. */
-  private static final long SLOW_TOPIC_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-  private static final String SLOW_TOPICS = "(slow topics)";
-
   private final LongRounds rounds;
   private final Clock clock;
   private final Connection connection;
-  private final @Nullable ReadTopic topic;
+  private final String account;
 
   /** Of the readings that wait for their turn. */
   private final List<FairExecutor.Place> places = new ArrayList<>(0);
@@ -35,19 +29,13 @@ public final class ReadingTurns {
   private long startNanos;
   private boolean isEnded;
 
-  /**
-   * The topic that the node reads on behalf of some user. All such reads have one account, so those
-   * of slow topics wait in a queue of their own, which takes turns with that of the others.
-   */
-  public record ReadTopic(String key, SlowClients slowTopics) {}
-
   public ReadingTurns(LongRounds rounds, Clock clock, Connection connection) {
-    this(rounds, clock, connection, null);
+    this(rounds, clock, connection, connection.account());
   }
 
-  public ReadingTurns(
-      LongRounds rounds, Clock clock, Connection connection, @Nullable ReadTopic topic) {
-    this.topic = topic;
+  /** The same for a request that a node sends for a user. */
+  public ReadingTurns(LongRounds rounds, Clock clock, Connection connection, String account) {
+    this.account = account;
     this.rounds = rounds;
     this.clock = clock;
     this.connection = connection;
@@ -59,8 +47,8 @@ public final class ReadingTurns {
       return;
     }
     SlowClients slow = rounds.culprits();
-    if (slow.contain(connection.account())) {
-      FairExecutor.Place place = slow.place(connection.eventLoop(), queue());
+    if (slow.contain(account)) {
+      FairExecutor.Place place = slow.place(connection.eventLoop(), account);
       places.add(place);
       Callbacks.logFailure(
           CompletableFuture.runAsync(
@@ -82,20 +70,11 @@ public final class ReadingTurns {
     }
   }
 
-  private String queue() {
-    return topic != null && topic.slowTopics().contain(topic.key())
-        ? SLOW_TOPICS
-        : connection.account();
-  }
-
   private void run(Runnable reading) {
     startNanos = clock.nanoTime();
     reading.run();
-    if (topic != null && clock.nanoTime() - startNanos > SLOW_TOPIC_NANOS) {
-      topic.slowTopics().worked(topic.key(), startNanos);
-    }
-    rounds.culprits().worked(connection.account(), startNanos);
-    rounds.of(connection.eventLoop()).worked(connection.account(), startNanos);
+    rounds.culprits().worked(account, startNanos);
+    rounds.of(connection.eventLoop()).worked(account, startNanos);
   }
 
   /** Whether the present reading should leave further partitions for the next request. */

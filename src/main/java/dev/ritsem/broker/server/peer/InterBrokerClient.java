@@ -6,9 +6,8 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.fetch.PeerAddresses;
-import dev.ritsem.broker.security.access.EnvelopeUser;
+import dev.ritsem.broker.server.RequestPayer;
 import dev.ritsem.wire.routing.BrokerClient;
-import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.BrokerConnection;
 import dev.ritsem.wire.transport.BrokerConnector;
@@ -22,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.NetworkException;
-import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +113,7 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
       return CompletableFuture.failedFuture(new DisconnectException("this broker is stopping"));
     }
     Key key = new Key(broker, api, purpose);
-    String user = userOf(api, request);
+    String user = RequestPayer.of(api, request).orElse("");
     Taken taken = begin(key, address, user);
     CompletableFuture<ApiMessage> response = taken.connection().send(api, request, highestVersion);
     Open added = new Open(broker, response);
@@ -126,17 +124,6 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
           open.remove(added);
           end(key, taken.peer(), user);
         });
-  }
-
-  /** For whom a request is sent; empty for this broker, and where no user can delay responses. */
-  private static String userOf(ApiKeys api, ApiMessage request) {
-    if (request instanceof EnvelopeRequestData envelope) {
-      EnvelopeUser user = EnvelopeUser.namedIn(envelope);
-      return PayerTag.in(request).orElse(user == null ? "" : user.account());
-    }
-    return api == ApiKeys.PRODUCE || api == ApiKeys.LIST_OFFSETS
-        ? PayerTag.in(request).orElse("")
-        : "";
   }
 
   private Taken begin(Key key, BrokerAddress address, String user) {

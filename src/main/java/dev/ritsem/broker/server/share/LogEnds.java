@@ -13,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.internals.ListOffsetsHandler;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.internals.LogContext;
 
@@ -44,8 +43,7 @@ public final class LogEnds {
       return CompletableFuture.completedFuture(UNKNOWN);
     }
     TopicPartition id = new TopicPartition(topic, partition);
-    return new ClusterClient(
-            PayerTag.on(ApiKeys.LIST_OFFSETS, cluster.brokers(), () -> payer), cluster.any())
+    return new ClusterClient(PayerTag.on(cluster.brokers(), () -> payer), cluster.any())
         .at(
             leader,
             List.of(id),

@@ -56,7 +56,7 @@ public final class RecordBrowser {
   /**
    * Creates the search for one page without starting it.
    *
-   * @param user of the node, in whose turn the leaders search by time
+   * @param user of the node, in whose turn the leaders read and search by time
    */
   public RecordPager pager(
       String user,

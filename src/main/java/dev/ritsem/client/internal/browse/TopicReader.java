@@ -86,6 +86,7 @@ public final class TopicReader {
    * goes on with those that are left.
    *
    * @param bytesMax ends with the record that reaches this size
+   * @param memory of the user, in whose turn the leader reads
    * @param turns of the user; they inflate the batches, which can take long
    * @return fails with a retriable exception if there is no leader now, or no memory for a large
    *     batch
@@ -98,7 +99,7 @@ public final class TopicReader {
       throw new LeaderNotAvailableException(partition + " has no leader now");
     }
     return RecordFetch.read(
-            reader,
+            reader.forUser(memory.account()),
             new RecordFetch.Source(topic.name(), topic.id(), partition.partition(), leader.value()),
             offset,
             FETCH_BYTES_MAX,

@@ -73,7 +73,7 @@ public final class ClusterReader {
   /** Partitions in one request, so that no event loop is busy for long. */
   private static final int PARTITIONS_PER_REQUEST_MAX = 1_000;
 
-  /** Pays for the large batches that readings look into. */
+  /** Pays for the batches that readings look into. */
   private static final String ACCOUNT = "(readings of the cluster)";
 
   private final ClusterClient cluster;
@@ -90,15 +90,22 @@ public final class ClusterReader {
    * @param thread runs what follows on a response, also in the callers
    */
   public ClusterReader(BrokerClient brokers, BrokerId any, Executor thread) {
-    this(brokers, any, thread, MemoryBudget.unlimited());
+    this(respondingOn(thread, brokers), any, MemoryBudget.unlimited());
   }
 
-  /** The same within a node, whose budget is charged with large batches. */
+  /**
+   * The same within a node, whose budget is charged with large batches. Fetches can be slow, so
+   * they take turns apart from the node's own.
+   */
   public ClusterReader(BrokerClient brokers, BrokerId any, Executor thread, MemoryBudget budget) {
-    this.budget = budget;
-    BrokerClient onThread = respondingOn(thread, brokers);
-    this.cluster = new ClusterClient(onThread, any);
-    this.parts = new ClusterClient(new TimeLimitedBrokers(onThread), any);
+    this(respondingOn(thread, payingForFetches(brokers)), any, budget);
+  }
+
+  private ClusterReader(BrokerClient brokers, BrokerId any, MemoryBudget budget) {
+    this(
+        new ClusterClient(brokers, any),
+        new ClusterClient(new TimeLimitedBrokers(brokers), any),
+        budget);
   }
 
   private ClusterReader(ClusterClient cluster, ClusterClient parts, MemoryBudget budget) {
@@ -107,11 +114,10 @@ public final class ClusterReader {
     this.budget = budget;
   }
 
-  /** The same within a node, for one of its users: searches by time wait for no other user's. */
+  /** The same within a node, for one of its users: its reads wait for no other user's. */
   public ClusterReader forUser(String account) {
     return new ClusterReader(
-        new ClusterClient(
-            PayerTag.on(ApiKeys.LIST_OFFSETS, cluster.brokers(), () -> account), cluster.any()),
+        new ClusterClient(PayerTag.on(cluster.brokers(), () -> account), cluster.any()),
         parts,
         budget);
   }
@@ -120,6 +126,12 @@ public final class ClusterReader {
   public ClusterReader continuingOn(Executor thread) {
     return new ClusterReader(
         new ClusterClient(respondingOn(thread, cluster.brokers()), cluster.any()), parts, budget);
+  }
+
+  private static BrokerClient payingForFetches(BrokerClient brokers) {
+    BrokerClient paying = PayerTag.on(brokers, () -> ACCOUNT);
+    return (broker, api, request, version) ->
+        (api == ApiKeys.FETCH ? paying : brokers).send(broker, api, request, version);
   }
 
   private static BrokerClient respondingOn(Executor thread, BrokerClient brokers) {

@@ -23,4 +23,15 @@ public interface LocalBroker {
    */
   void dispatch(
       ApiKeys api, short version, String clientId, ApiMessage request, Consumer<ApiMessage> reply);
+
+  /**
+   * Like {@link #dispatch}, for a request that the node itself sends, perhaps for a user.
+   *
+   * @return tells the node that the caller has stopped waiting; the reply is called all the same
+   */
+  default Runnable dispatchOwn(
+      ApiKeys api, short version, String clientId, ApiMessage request, Consumer<ApiMessage> reply) {
+    dispatch(api, version, clientId, request, reply);
+    return () -> {};
+  }
 }

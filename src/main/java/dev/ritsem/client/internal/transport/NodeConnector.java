@@ -38,7 +38,7 @@ public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock
 
   /** The same for producers that write for users: the leaders charge the payer, not this node. */
   public NodeConnector paidBy(Supplier<String> payer) {
-    return new NodeConnector(PayerTag.on(ApiKeys.PRODUCE, brokers, payer), self, nodeClock);
+    return new NodeConnector(PayerTag.on(brokers, payer), self, nodeClock);
   }
 
   private record NodeTransport(BrokerClient brokers, BrokerId self) implements Transport {

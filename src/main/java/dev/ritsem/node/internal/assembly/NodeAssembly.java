@@ -478,13 +478,14 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     }
   }
 
-  private static LocalBroker localBroker(
+  private LocalBroker localBroker(
       BrokerId nodeId, BoundEndpoint first, RequestDispatcher dispatcher, EventLoops loops) {
     return new NodeLocalBroker(
         new BrokerAddress(nodeId.value(), first.host(), first.port()),
         first.listenerName(),
         dispatcher,
-        loops.executors());
+        loops.executors(),
+        memory);
   }
 
   private SocketServer bind(SocketServerSettings sockets, EventLoops loops) {

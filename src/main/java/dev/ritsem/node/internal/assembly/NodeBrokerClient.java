@@ -60,23 +60,28 @@ final class NodeBrokerClient implements BrokerClient {
       return CompletableFuture.failedFuture(new DisconnectException("This broker is starting"));
     }
     CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+    Runnable abandon =
+        serving.dispatchOwn(
+            api,
+            highestVersion,
+            clientId,
+            request,
+            reply -> {
+              if (!response.complete(reply)) {
+                // It comes too late, and its records may lie in a file that was deleted meanwhile.
+                WireRecords.releaseAll(reply);
+              }
+            });
     Open added = new Open(response, interval);
-    CompletionStage<ApiMessage> result =
-        response.whenComplete((done, failure) -> open.remove(added));
     open.add(added);
     setTimer();
-    serving.dispatch(
-        api,
-        highestVersion,
-        clientId,
-        request,
-        reply -> {
-          if (!response.complete(reply)) {
-            // It comes too late, and its records may lie in a file that was deleted meanwhile.
-            WireRecords.releaseAll(reply);
+    return response.whenComplete(
+        (done, failure) -> {
+          open.remove(added);
+          if (failure != null) {
+            abandon.run();
           }
         });
-    return result;
   }
 
   @Override

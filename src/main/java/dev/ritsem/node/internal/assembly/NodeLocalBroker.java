@@ -1,12 +1,17 @@
 package dev.ritsem.node.internal.assembly;
 
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
+import dev.ritsem.broker.server.LocalUserCall;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestDispatcher;
+import dev.ritsem.broker.server.RequestPayer;
 import dev.ritsem.client.internal.transport.LocalBroker;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -24,8 +29,8 @@ public final class NodeLocalBroker implements LocalBroker {
 
   private final BrokerAddress address;
   private final RequestDispatcher dispatcher;
-  private final List<ScheduledExecutorService> loops;
   private final List<InProcessConnection> connections;
+  private final MemoryBudget memory;
 
   /**
    * @param listenerName clients get the endpoints of this listener
@@ -34,10 +39,11 @@ public final class NodeLocalBroker implements LocalBroker {
       BrokerAddress address,
       String listenerName,
       RequestDispatcher dispatcher,
-      List<? extends ScheduledExecutorService> loops) {
+      List<? extends ScheduledExecutorService> loops,
+      MemoryBudget memory) {
+    this.memory = memory;
     this.address = address;
     this.dispatcher = dispatcher;
-    this.loops = List.copyOf(loops);
     this.connections =
         loops.stream().map(loop -> new InProcessConnection(listenerName, loop)).toList();
   }
@@ -50,12 +56,46 @@ public final class NodeLocalBroker implements LocalBroker {
   @Override
   public void dispatch(
       ApiKeys api, short version, String clientId, ApiMessage request, Consumer<ApiMessage> reply) {
-    int index = Math.floorMod(clientId.hashCode(), loops.size());
-    RequestContext context =
-        new RequestContext(connections.get(index), api, version, 0, clientId, false);
-    loops
-        .get(index)
-        .execute(() -> dispatcher.dispatch(context, request, new LocalReply(api, reply)));
+    run(connectionOf(clientId), api, version, clientId, request, new LocalReply(api, reply));
+  }
+
+  @Override
+  public Runnable dispatchOwn(
+      ApiKeys api, short version, String clientId, ApiMessage request, Consumer<ApiMessage> reply) {
+    String payer = RequestPayer.of(api, request).orElse(null);
+    if (payer == null) {
+      return LocalBroker.super.dispatchOwn(api, version, clientId, request, reply);
+    }
+    LocalUserCall call =
+        new LocalUserCall(
+            connectionOf(clientId),
+            payer,
+            request,
+            new LocalReply(api, reply),
+            memory.transients());
+    run(call, api, version, clientId, request, call);
+    return () -> {
+      try {
+        call.eventLoop().execute(call::abandon);
+      } catch (RejectedExecutionException stopped) {
+        logger.debug("A {} request has ended with the node", api.name);
+      }
+    };
+  }
+
+  private InProcessConnection connectionOf(String clientId) {
+    return connections.get(Math.floorMod(clientId.hashCode(), connections.size()));
+  }
+
+  private void run(
+      Connection from,
+      ApiKeys api,
+      short version,
+      String clientId,
+      ApiMessage request,
+      Reply reply) {
+    RequestContext context = new RequestContext(from, api, version, 0, clientId, false);
+    from.eventLoop().execute(() -> dispatcher.dispatch(context, request, reply));
   }
 
   private record LocalReply(ApiKeys api, Consumer<ApiMessage> reply) implements Reply {

@@ -45,9 +45,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -114,12 +114,18 @@ class InterBrokerClientTest {
                 holding(new EnvelopeResponseData()),
                 ApiKeys.PRODUCE,
                 holding(new ProduceResponseData()),
+                ApiKeys.FETCH,
+                holding(new FetchResponseData()),
                 ApiKeys.LIST_OFFSETS,
                 holding(new ListOffsetsResponseData()),
                 ApiKeys.API_VERSIONS,
                 new ApiVersionsHandler(
                     List.of(
-                        ApiKeys.HEARTBEAT, ApiKeys.ENVELOPE, ApiKeys.PRODUCE, ApiKeys.LIST_OFFSETS),
+                        ApiKeys.HEARTBEAT,
+                        ApiKeys.ENVELOPE,
+                        ApiKeys.PRODUCE,
+                        ApiKeys.FETCH,
+                        ApiKeys.LIST_OFFSETS),
                     new ImagePublisher(),
                     OTHER)),
             RequestServices.NONE));
@@ -193,13 +199,13 @@ class InterBrokerClientTest {
     ApiMessage request =
         api == ApiKeys.PRODUCE
             ? new ProduceRequestData().setAcks((short) -1)
-            : new ListOffsetsRequestData();
+            : api.messageType.newRequest();
     PayerTag.add(request, user);
     return request;
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"ENVELOPE", "PRODUCE", "LIST_OFFSETS"})
+  @EnumSource(names = {"ENVELOPE", "PRODUCE", "FETCH", "LIST_OFFSETS"})
   void aUserDoesNotWaitForTheResponseToAnother(ApiKeys api) throws Exception {
     SocketServer server = start();
     try (InterBrokerClient client =

@@ -21,6 +21,8 @@ import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.SteppingClock;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.PayerTag;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,7 @@ class RecordPollTest {
   private Clock clock = new ManualClock(0);
   private Executor threads = Runnable::run;
   private TopicReader reader;
+  private final List<String> payers = new ArrayList<>();
 
   @BeforeEach
   void connect() {
@@ -71,7 +74,10 @@ class RecordPollTest {
                 new TopicImage(
                     TOPIC, new TopicId(1, 2), List.of(partition, partition), Map.of()))));
     BrokerClient brokers =
-        (broker, api, request, version) -> CompletableFuture.completedFuture(respond(api, request));
+        (broker, api, request, version) -> {
+          PayerTag.in(request).ifPresent(payers::add);
+          return CompletableFuture.completedFuture(respond(api, request));
+        };
     reader =
         new TopicReader(
             brokers, BROKER, Runnable::run, new ImageMetadata(images), MemoryBudget.unlimited());
@@ -82,6 +88,12 @@ class RecordPollTest {
     fetchesLeft = 1;
 
     assertThat(poll()).isEqualTo(Map.of(PARTITIONS.get(0), 1L));
+  }
+
+  @Test
+  void eachFetchNamesTheUser() {
+    assertThat(poll()).hasSize(2);
+    assertThat(payers).containsExactly("User:ada", "User:ada");
   }
 
   @Test
@@ -153,7 +165,7 @@ class RecordPollTest {
             new ConsumedRecords(EmbeddedFormat.BINARY, null, 10_000),
             clock,
             threads)
-        .run(PeakMemory.uncharged())
+        .run(new PeakMemory(null, "User:ada"))
         .toCompletableFuture()
         .join();
   }

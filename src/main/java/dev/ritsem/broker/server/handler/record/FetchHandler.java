@@ -4,20 +4,16 @@ import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricsSource;
-import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
-import dev.ritsem.broker.server.SlowClients;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.ColdReads;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.ReadingTurns;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads committed records, and waits for them up to the client's maximum wait time. Versions 4 to
@@ -34,9 +30,6 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
   private final PartitionLookup partitions;
   private final FetchSettings settings;
   private final Clock clock;
-
-  /** Remembered for long, because each of them waits for all the others. */
-  private final SlowClients slowTopics;
 
   private final FetchSessions sessions;
   private final ExpiredRecords expired;
@@ -59,7 +52,6 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     this.settings = settings;
     this.readers = readers;
     this.clock = clock;
-    this.slowTopics = new SlowClients(clock, TimeUnit.MINUTES.toNanos(1));
     this.rounds = new LongRounds(clock);
     this.expired = new ExpiredRecords(memory.transients(), clock);
     this.sessions = new FetchSessions(settings.sessionsMax(), memory, random, clock);
@@ -77,27 +69,19 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
     if (fetch.incremental()) {
       reply.hold((long) fetch.partitions().size() * WAITING_PARTITION_BYTES);
     }
+    String payer = context.payerOf(request, reply);
     FetchOperation operation =
         new FetchOperation(
             request,
             context,
             reply,
+            payer,
             partitions,
             expired,
             fetch,
             settings,
-            new ColdReads(readers, context.connection(), clock),
-            new ReadingTurns(rounds, clock, context.connection(), ownRead(request, context)));
+            new ColdReads(readers, context.connection(), payer, clock),
+            new ReadingTurns(rounds, clock, context.connection(), payer));
     operation.start();
-  }
-
-  /** Null unless the node itself reads one topic. */
-  private ReadingTurns.@Nullable ReadTopic ownRead(
-      FetchRequestData request, RequestContext context) {
-    if (!(context.connection() instanceof InProcessConnection) || request.topics().size() != 1) {
-      return null;
-    }
-    FetchRequestData.FetchTopic topic = request.topics().get(0);
-    return new ReadingTurns.ReadTopic(topic.topicId() + topic.topic(), slowTopics);
   }
 }

@@ -68,6 +68,7 @@ final class FetchOperation implements Runnable {
 
   private final RequestContext context;
   private final Reply reply;
+  private final String payer;
   private final PartitionLookup partitions;
   private final ExpiredRecords expired;
   private final FetchContext fetch;
@@ -110,6 +111,7 @@ final class FetchOperation implements Runnable {
       FetchRequestData request,
       RequestContext context,
       Reply reply,
+      String payer,
       PartitionLookup partitions,
       ExpiredRecords expired,
       FetchContext fetch,
@@ -119,6 +121,7 @@ final class FetchOperation implements Runnable {
     this.turns = turns;
     this.context = context;
     this.reply = reply;
+    this.payer = payer;
     this.partitions = partitions;
     this.expired = expired;
     this.fetch = fetch;
@@ -310,7 +313,8 @@ final class FetchOperation implements Runnable {
     bytesRead = 0;
     abortedRead = 0;
     answerAtOnce = false;
-    isTimeUp = false;
+    // A request that has waited for its turn may have no receiver any more.
+    isTimeUp = context.connection().isLost();
     for (int i = 0; i < found.length; i++) {
       FetchedPartition wanted = fetch.partitions().get(i);
       PartitionData part = new PartitionData().setPartitionIndex(wanted.key().partition());
@@ -352,7 +356,7 @@ final class FetchOperation implements Runnable {
 
   private WireRecords toSend(RecordsSlice records, PartitionView view) {
     return new WireRecords(
-        keepsExpired ? records : expired.removeFrom(records, view.config(), reply.account()));
+        keepsExpired ? records : expired.removeFrom(records, view.config(), payer));
   }
 
   private void read(

@@ -69,7 +69,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     ProduceOperation operation =
         new ProduceOperation(
             request, context, reply, partitions, confirmation, verification, schemas, settings);
-    order.run(new ProduceOrder.Task(context, reply, new Turns(operation, context)::next));
+    Turns turns = new Turns(operation, context);
+    order.run(
+        new ProduceOrder.Task(
+            context, reply, turns::next, operation.mayBeDropped() ? turns::drop : null));
   }
 
   /** The work on one request. */
@@ -83,6 +86,11 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
       this.operation = operation;
       this.context = context;
       this.account = operation.payer();
+    }
+
+    /** Rejects all batches of a request that is given up, which needs no turn. */
+    void drop() {
+      var unused = operation.run(clock.nowMs(), compression, PeakMemory.uncharged(), () -> false);
     }
 
     @Nullable CompletionStage<?> next() {

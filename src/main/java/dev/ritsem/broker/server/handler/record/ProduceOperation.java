@@ -333,9 +333,14 @@ final class ProduceOperation {
     }
   }
 
-  /** Whether a batch was not begun, and its node sends it again on another connection. */
+  /** Whether a node waits for the response, and treats the loss of its connection as a failure. */
+  boolean mayBeDropped() {
+    return isPassedOn || (context.connection().isForwarded() && request.acks() != ACKS_NONE);
+  }
+
+  /** Whether a batch was not begun, and its node no longer waits for it. */
   private boolean isGivenUp(Part part) {
-    return isPassedOn && part.schemaCheck == null && context.connection().isLost();
+    return mayBeDropped() && part.schemaCheck == null && context.connection().isLost();
   }
 
   private BatchRules rulesOf(String topic, BatchRules own) {

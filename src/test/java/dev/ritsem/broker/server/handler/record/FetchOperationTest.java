@@ -31,6 +31,8 @@ import dev.ritsem.testing.Replaced;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordsSlice;
+import dev.ritsem.wire.routing.PayerTag;
+import dev.ritsem.wire.routing.RecordRequests;
 import dev.ritsem.wire.routing.WithExpiredTag;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
@@ -47,6 +49,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -355,6 +359,22 @@ class FetchOperationTest {
     FetchRequestData request =
         new FetchRequestData().setMinBytes(1).setMaxWaitMs(60_000).setTopics(List.of(topic));
     return HandlerCalls.start(slowHandler, 12, request, loop.connection(connection)).sent();
+  }
+
+  @Test
+  void theUsersOfAnotherNodeTakeTurnsSeparately() {
+    Connection node = loop.connection();
+    assertThat(fetchFor("User:mallory", node)).isCompleted();
+
+    assertThat(fetchFor("User:mallory", node)).isNotDone();
+    assertThat(fetchFor("User:ada", node)).isCompleted();
+  }
+
+  private CompletableFuture<?> fetchFor(String user, Connection node) {
+    FetchRequestData request =
+        new RecordRequests("t", Uuid.ZERO_UUID).fetch(0, 0, 1_000, IsolationLevel.READ_UNCOMMITTED);
+    PayerTag.add(request, user);
+    return HandlerCalls.start(slowHandler, 12, request, node).sent();
   }
 
   @Test

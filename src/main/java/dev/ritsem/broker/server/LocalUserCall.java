@@ -1,0 +1,133 @@
+package dev.ritsem.broker.server;
+
+import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.wire.protocol.WireRecords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * A request that this node sends to itself for a user. Handlers see it as a connection of that
+ * user, with the node's permissions, which is lost when the sender stops waiting.
+ *
+ * <p>The sender charges the user for the request while it waits. From then on the call does, until
+ * it is answered.
+ */
+public final class LocalUserCall implements Connection, Reply {
+  /** The objects of a request and of its handling. */
+  private static final int OBJECT_BYTES = 2_048;
+
+  private final InProcessConnection node;
+  private final String payer;
+  private final ApiMessage request;
+  private final Reply reply;
+  private final SharedBudget<String>.Claim claim;
+
+  /** Used on the event loop, like the next. */
+  private final List<Runnable> closeListeners = new ArrayList<>(0);
+
+  private boolean isLost;
+
+  public LocalUserCall(
+      InProcessConnection node,
+      String payer,
+      ApiMessage request,
+      Reply reply,
+      SharedBudget<String> budget) {
+    this.node = node;
+    this.payer = payer;
+    this.request = request;
+    this.reply = reply;
+    this.claim = budget.pin(payer, 0);
+  }
+
+  /** The sender has stopped waiting. Called on the event loop. */
+  public void abandon() {
+    isLost = true;
+    List<Runnable> listeners = List.copyOf(closeListeners);
+    closeListeners.clear();
+    listeners.forEach(Runnable::run);
+    // Without effect if it was answered.
+    claim.add(OBJECT_BYTES + dataBytes());
+  }
+
+  private long dataBytes() {
+    if (request instanceof ProduceRequestData produce) {
+      return produce.topicData().stream()
+          .flatMap(topic -> topic.partitionData().stream())
+          .mapToLong(partition -> WireRecords.bytesOf(partition.records()).remaining())
+          .sum();
+    }
+    return request instanceof EnvelopeRequestData envelope ? envelope.requestData().limit() : 0;
+  }
+
+  @Override
+  public String listenerName() {
+    return node.listenerName();
+  }
+
+  @Override
+  public ScheduledExecutorService eventLoop() {
+    return node.eventLoop();
+  }
+
+  @Override
+  public String account() {
+    return payer;
+  }
+
+  @Override
+  public Object orderKey() {
+    return List.of(node, payer);
+  }
+
+  @Override
+  public boolean isForwarded() {
+    return true;
+  }
+
+  @Override
+  public boolean isLost() {
+    return isLost;
+  }
+
+  @Override
+  public void onClose(Runnable listener) {
+    if (isLost) {
+      listener.run();
+    } else {
+      closeListeners.add(listener);
+    }
+  }
+
+  @Override
+  public void forgetOnClose(Runnable listener) {
+    closeListeners.remove(listener);
+  }
+
+  @Override
+  public void hold(long bytes) {
+    claim.add(bytes);
+  }
+
+  @Override
+  public void send(ApiMessage response) {
+    claim.release();
+    reply.send(response);
+  }
+
+  @Override
+  public void sendNothing() {
+    claim.release();
+    reply.sendNothing();
+  }
+
+  @Override
+  public void closeConnection(String reason) {
+    claim.release();
+    reply.closeConnection(reason);
+  }
+}

@@ -1,0 +1,245 @@
+package dev.ritsem.node.internal.assembly;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.RequestDispatcher;
+import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.handler.AskedVerifier;
+import dev.ritsem.broker.server.handler.LedPartition;
+import dev.ritsem.broker.server.handler.LedPartitions;
+import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.SlowLog;
+import dev.ritsem.broker.server.handler.SteppedLoop;
+import dev.ritsem.broker.server.handler.record.FetchHandler;
+import dev.ritsem.broker.server.handler.record.FetchSettings;
+import dev.ritsem.broker.server.handler.record.ProduceHandler;
+import dev.ritsem.broker.server.handler.record.TopicSchemas;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.NamedSchema;
+import dev.ritsem.wire.record.RecordError;
+import dev.ritsem.wire.record.ValidatedBatches;
+import dev.ritsem.wire.routing.PayerTag;
+import dev.ritsem.wire.routing.RecordRequests;
+import dev.ritsem.wire.transport.BrokerAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The requests that a node sends to itself for its users. */
+class NodeLocalBrokerTest {
+  private static final BrokerId SELF = new BrokerId(1);
+  private static final String ADA = "User:ada";
+  private static final String MALLORY = "User:mallory";
+  private static final int VALUE_BYTES = 100_000;
+  private static final RecordRequests REQUESTS = new RecordRequests("t", Uuid.ZERO_UUID);
+
+  private final ManualClock clock = new ManualClock(SystemClock.INSTANCE.nowMs());
+  private final SteppedLoop loop = new SteppedLoop();
+  private final MemoryBudget memory = new MemoryBudget(20 << 20);
+  private final Queue<Runnable> timers = new ArrayDeque<>();
+  private final NodeBrokerClient client =
+      new NodeBrokerClient(
+          SELF,
+          (other, api, request, version) -> new CompletableFuture<>(),
+          (delayMs, task) -> timers.add(task));
+
+  /** The validations that have begun. */
+  private final ArrayDeque<CompletableFuture<List<RecordError>>> validations = new ArrayDeque<>();
+
+  private int slowReads;
+
+  @Test
+  void aWriteWaitsOnlyForEarlierOnesOfItsUser() {
+    serveWrites();
+    CompletableFuture<ApiMessage> slow = write(MALLORY);
+    CompletableFuture<ApiMessage> behind = write(MALLORY);
+    CompletableFuture<ApiMessage> other = write(ADA);
+    assertThat(validations).hasSize(2);
+
+    end(validations.removeLast());
+    assertThat(offsetOf(other)).isZero();
+
+    end(validations.remove());
+    end(validations.remove());
+    assertThat(offsetOf(slow)).isEqualTo(1);
+    assertThat(offsetOf(behind)).isEqualTo(2);
+    assertThat(memory.transients().used()).isZero();
+  }
+
+  @Test
+  void anExpiredWriteIsDroppedAtOnceOrStaysCharged() {
+    LedPartition partition = serveWrites();
+    List<CompletableFuture<ApiMessage>> writes = List.of(write(ADA), write(ADA), write(ADA));
+
+    expire();
+    assertThat(writes).allMatch(CompletableFuture::isCompletedExceptionally);
+    assertThat(memory.transients().byOwner().get(ADA))
+        .as("only the one that has begun")
+        .isBetween(1L * VALUE_BYTES, 2L * VALUE_BYTES);
+
+    CompletableFuture<ApiMessage> later = write(ADA);
+    assertThat(validations).hasSize(1);
+    end(validations.remove());
+    end(validations.remove());
+    assertThat(offsetOf(later)).isEqualTo(1);
+    assertThat(partition.log().view().logEndOffset()).isEqualTo(2);
+    assertThat(memory.transients().used()).isZero();
+  }
+
+  @Test
+  void whatAHandlerHoldsIsChargedUntilItFails() {
+    Queue<Runnable> failures = new ArrayDeque<>();
+    serve(
+        ApiKeys.FETCH,
+        (request, context, reply) -> {
+          reply.hold(1 << 20);
+          failures.add(() -> reply.closeConnection("as the test wants"));
+        });
+    var unused = read(ADA);
+    assertThat(memory.transients().byOwner().get(ADA)).isEqualTo(1 << 20);
+
+    failures.remove().run();
+    assertThat(memory.transients().used()).isZero();
+  }
+
+  @Test
+  void slowReadsDelayOnlyTheirUserAndEndWhenTheyExpire() {
+    SlowLog log = new SlowLog(this::readSlowly).append(Compression.NONE, 1);
+    serve(
+        ApiKeys.FETCH,
+        new FetchHandler(
+            new PartitionLookup(log.replicas(), new ImagePublisher()),
+            new FetchSettings(1_000, 0, false),
+            FairExecutor.inOrder(Runnable::run),
+            memory,
+            clock,
+            new Random(1)));
+    assertThat(read(MALLORY)).isCompleted();
+    assertThat(List.of(read(MALLORY), read(MALLORY))).noneMatch(CompletableFuture::isDone);
+
+    assertThat(read(ADA)).isCompleted();
+
+    int before = slowReads;
+    expire();
+    loop.runScheduled();
+    assertThat(slowReads).isEqualTo(before);
+    assertThat(memory.transients().used()).isZero();
+  }
+
+  private void readSlowly() {
+    slowReads++;
+    clock.advanceMs(300);
+  }
+
+  private void expire() {
+    timers.remove().run();
+    timers.remove().run();
+    loop.runTasks();
+  }
+
+  private void end(CompletableFuture<List<RecordError>> validation) {
+    validation.complete(List.of());
+    loop.runTasks();
+  }
+
+  private static long offsetOf(CompletableFuture<ApiMessage> write) {
+    assertThat(write).isCompleted();
+    return RecordRequests.onlyResult((ProduceResponseData) write.join()).baseOffset();
+  }
+
+  private CompletableFuture<ApiMessage> write(String user) {
+    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+      batch.append(clock.nowMs(), null, ByteBuffer.allocate(VALUE_BYTES).putInt(1, 1), List.of());
+      return send(user, ApiKeys.PRODUCE, REQUESTS.produce(Map.of(0, batch.build()), 10_000));
+    }
+  }
+
+  private CompletableFuture<ApiMessage> read(String user) {
+    return send(user, ApiKeys.FETCH, REQUESTS.fetch(0, 0, 1_000, IsolationLevel.READ_UNCOMMITTED));
+  }
+
+  private CompletableFuture<ApiMessage> send(String user, ApiKeys api, ApiMessage request) {
+    PayerTag.add(request, user);
+    CompletionStage<ApiMessage> response = client.send(SELF, api, request, (short) 12);
+    loop.runTasks();
+    return response.toCompletableFuture();
+  }
+
+  private void serve(ApiKeys api, RequestHandler<?> handler) {
+    client.serve(
+        new NodeLocalBroker(
+            new BrokerAddress(SELF.value(), "localhost", 9_092),
+            "PLAINTEXT",
+            new RequestDispatcher(Map.of(api, handler), RequestServices.NONE),
+            List.of(loop.connection().eventLoop()),
+            memory));
+  }
+
+  private LedPartition serveWrites() {
+    LedPartitions partitions = new LedPartitions();
+    LedPartition partition = partitions.add(new TopicId(1, 1), "t", 0);
+    partition.configure(LogConfig.defaults().with(TopicSettings.VALUE_SCHEMA_VALIDATION, "full"));
+    serve(
+        ApiKeys.PRODUCE,
+        new ProduceHandler(
+            new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+            client,
+            new AskedVerifier(),
+            new HeldValidations(),
+            Settings::defaults,
+            memory,
+            clock));
+    return partition;
+  }
+
+  private final class HeldValidations implements TopicSchemas {
+    @Override
+    public String problem(Payloads payloads, NamedSchema schema, RequestAccess user, String payer) {
+      return "";
+    }
+
+    @Override
+    public CompletionStage<Map<NamedSchema, String>> find(
+        Payloads payloads, Set<NamedSchema> schemas, RequestAccess user, String payer) {
+      throw new AssertionError("all schemas are known");
+    }
+
+    @Override
+    public CompletionStage<List<RecordError>> read(
+        ValidatedBatches batches,
+        @Nullable Set<NamedSchema> keys,
+        @Nullable Set<NamedSchema> values,
+        RequestAccess user,
+        String payer) {
+      validations.add(new CompletableFuture<>());
+      return validations.getLast();
+    }
+  }
+}

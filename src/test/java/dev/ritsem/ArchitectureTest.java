@@ -48,6 +48,7 @@ class ArchitectureTest {
   @ArchTest static final ArchTests failures = ArchTests.in(FailureRules.class);
   @ArchTest static final ArchTests removal = ArchTests.in(RemovalRules.class);
   @ArchTest static final ArchTests hash_keys = ArchTests.in(HashKeyRules.class);
+  @ArchTest static final ArchTests keyed_collections = ArchTests.in(KeyedCollectionRules.class);
 
   @ArchTest
   static final ArchRule akka_stays_out_of_the_lower_packages_and_the_cores =

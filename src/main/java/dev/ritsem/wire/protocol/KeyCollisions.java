@@ -20,13 +20,13 @@ import org.apache.kafka.common.utils.internals.ImplicitLinkedHashMultiCollection
  * then, so the elements of a large array are read once before, for their hashes.
  */
 public final class KeyCollisions {
-  /** Smaller arrays are not checked: growing takes 50 ms at most. */
+  /** Smaller arrays are not checked: growing takes up to 0.3 s on a slow processor. */
   static final int ELEMENTS_MIN = 500;
 
   /** The generated classes make a collection for at most so many elements, and let it grow. */
   static final int FIRST_CAPACITY_MAX = 1_000;
 
-  /** Steps of growing that are allowed, some 0.2 s. */
+  /** Steps of growing that are allowed: 0.2 s, or 1.5 s on a slow processor. */
   private static final long STEPS_MAX = 300_000_000L;
 
   /** Visits of the rest of a run, which each compute a hash: 0.4 s. */
@@ -111,7 +111,7 @@ public final class KeyCollisions {
   }
 
   /** The capacity with which the collection of a request with so many elements begins. */
-  public static int firstCapacity(int elements) {
+  private static int firstCapacity(int elements) {
     return Math.min(elements, FIRST_CAPACITY_MAX);
   }
 

@@ -26,7 +26,8 @@ import java.util.concurrent.CompletionStage;
  */
 public interface TransactionVerifier {
   /**
-   * Adds or verifies all partitions of one request together.
+   * Adds or verifies all partitions of one request. With many topics, an error may concern only
+   * some.
    *
    * @param account of the producer; accounts take turns
    * @param partitions at least one

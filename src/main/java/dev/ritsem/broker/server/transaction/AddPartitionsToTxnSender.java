@@ -7,9 +7,12 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.broker.server.transaction.BrokerBatches.Batch;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -39,7 +44,16 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
   /** An account with fewer is not rejected, so that another cannot take all places. */
   private static final int ALWAYS_ALLOWED = 100;
 
-  /** So a request has at most 200 transactions, 100 KB of IDs, and about 4,000 partitions. */
+  /**
+   * The most topics in a question, and partitions in a topic's entry. Both are keyed collections,
+   * which take 3 ms to read with so many equal hashes, and eight times that with twice as many.
+   */
+  private static final int KEYS_MAX = 100;
+
+  /**
+   * So a request has at most 200 transactions, 100 KB of IDs, 1,000 topics and about 4,000
+   * partitions.
+   */
   private static final int WEIGHT_MIN = 5;
 
   private static final int CHARACTERS_PER_WEIGHT = 100;
@@ -59,7 +73,9 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
     this.brokers = brokers;
   }
 
-  /** One transaction of a request. */
+  /**
+   * One transaction of a request. A transaction with many topics asks several, one after another.
+   */
   private record Question(
       String account,
       AddPartitionsToTxnTransaction transaction,
@@ -69,6 +85,7 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
     int weight() {
       return WEIGHT_MIN
           + transaction.transactionalId().length() / CHARACTERS_PER_WEIGHT
+          + transaction.topics().size()
           + partitions.size() / PARTITIONS_PER_WEIGHT;
     }
 
@@ -118,26 +135,73 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
       short producerEpoch,
       Set<TopicPartition> partitions,
       boolean verifyOnly) {
-    AddPartitionsToTxnTransaction transaction =
-        new AddPartitionsToTxnTransaction()
-            .setTransactionalId(transactionalId)
-            .setProducerId(producerId)
-            .setProducerEpoch(producerEpoch)
-            .setVerifyOnly(verifyOnly);
-    for (TopicPartition partition : partitions) {
-      AddPartitionsToTxnTopic topic = transaction.topics().find(partition.topic());
-      if (topic == null) {
-        topic = new AddPartitionsToTxnTopic().setName(partition.topic());
-        transaction.topics().add(topic);
-      }
-      topic.partitions().add(partition.partition());
+    List<AddPartitionsToTxnTopic> entries = entries(partitions);
+    CompletionStage<Map<TopicPartition, ErrorCode>> answer = null;
+    for (int from = 0; from < entries.size(); from += KEYS_MAX) {
+      AddPartitionsToTxnTransaction piece =
+          new AddPartitionsToTxnTransaction()
+              .setTransactionalId(transactionalId)
+              .setProducerId(producerId)
+              .setProducerEpoch(producerEpoch)
+              .setVerifyOnly(verifyOnly)
+              .setTopics(
+                  KeyedCollections.of(
+                      entries.subList(from, Math.min(from + KEYS_MAX, entries.size())),
+                      AddPartitionsToTxnTopicCollection::new));
+      PayerTag.add(piece, account);
+      Question question =
+          new Question(account, piece, partitionsOf(piece), new CompletableFuture<>());
+      answer =
+          answer == null ? ask(question) : answer.thenCompose(known -> askNext(question, known));
     }
-    PayerTag.add(transaction, account);
-    Question question = new Question(account, transaction, partitions, new CompletableFuture<>());
+    return answer == null ? CompletableFuture.completedFuture(Map.of()) : answer;
+  }
+
+  private static List<AddPartitionsToTxnTopic> entries(Set<TopicPartition> partitions) {
+    List<AddPartitionsToTxnTopic> entries = new ArrayList<>();
+    Map<String, AddPartitionsToTxnTopic> latest = new HashMap<>();
+    for (TopicPartition partition : partitions) {
+      AddPartitionsToTxnTopic entry = latest.get(partition.topic());
+      if (entry == null || entry.partitions().size() == KEYS_MAX) {
+        entry = new AddPartitionsToTxnTopic().setName(partition.topic());
+        latest.put(partition.topic(), entry);
+        entries.add(entry);
+      }
+      entry.partitions().add(partition.partition());
+    }
+    return entries;
+  }
+
+  private static Set<TopicPartition> partitionsOf(AddPartitionsToTxnTransaction piece) {
+    Set<TopicPartition> partitions = new HashSet<>();
+    for (AddPartitionsToTxnTopic topic : piece.topics()) {
+      topic.partitions().forEach(index -> partitions.add(new TopicPartition(topic.name(), index)));
+    }
+    return partitions;
+  }
+
+  /** Adds the answer for a further piece. After an error of the whole transaction, it is that. */
+  private CompletionStage<Map<TopicPartition, ErrorCode>> askNext(
+      Question question, Map<TopicPartition, ErrorCode> known) {
+    for (ErrorCode error : known.values()) {
+      if (error != ErrorCode.NONE && error != ErrorCode.TRANSACTION_ABORTABLE) {
+        known.putAll(all(question.partitions(), error));
+        return CompletableFuture.completedFuture(known);
+      }
+    }
+    return ask(question)
+        .thenApply(
+            more -> {
+              known.putAll(more);
+              return known;
+            });
+  }
+
+  private CompletionStage<Map<TopicPartition, ErrorCode>> ask(Question question) {
     return coordinators
-        .locate(transactionalId)
+        .locate(question.transaction().transactionalId())
         .thenCompose(coordinator -> ask(coordinator.id(), question))
-        .exceptionally(failure -> all(partitions, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+        .exceptionally(failure -> all(question.partitions(), ErrorCode.COORDINATOR_NOT_AVAILABLE));
   }
 
   private CompletionStage<Map<TopicPartition, ErrorCode>> ask(
@@ -170,8 +234,12 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
   }
 
   private void send(Batch<Question> batch) {
-    AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
-    batch.items().forEach(question -> request.transactions().add(question.transaction()));
+    AddPartitionsToTxnRequestData request =
+        new AddPartitionsToTxnRequestData()
+            .setTransactions(
+                KeyedCollections.of(
+                    batch.items().stream().map(Question::transaction).toList(),
+                    AddPartitionsToTxnTransactionCollection::new));
     Callbacks.onComplete(
         brokers.send(batch.to(), ApiKeys.ADD_PARTITIONS_TO_TXN, request),
         (response, failure) -> {

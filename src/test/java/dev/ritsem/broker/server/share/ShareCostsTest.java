@@ -104,7 +104,8 @@ class ShareCostsTest {
       new ShareGroupValues(GroupTypes.configs(NodeSettings.of(Map.of())), controller::image);
   private final SharePartitions shares = shares();
   private final ShareSessions sessions = new ShareSessions(shares, 10, memory, clock);
-  private final ShareFetchHandler handler = handler();
+  private final ShareFetchHandler handler =
+      handler(new PartitionLookup(log.replicas(), controller.publisher()));
   private long readMs;
   private int reads;
 
@@ -151,8 +152,7 @@ class ShareCostsTest {
             FairExecutor.inOrder(blocking::add, 1)));
   }
 
-  private ShareFetchHandler handler() {
-    PartitionLookup partitions = new PartitionLookup(log.replicas(), controller.publisher());
+  private ShareFetchHandler handler(PartitionLookup partitions) {
     return new ShareFetchHandler(
         new ShareVersion(controller.publisher()),
         new ShareFetchHandler.Parts(
@@ -230,6 +230,32 @@ class ShareCostsTest {
     loop.runTasks();
     assertThat(last).isCompleted();
     assertThat(sessions.count()).isZero();
+  }
+
+  /** The ids have one hash, and no single request names enough of them to be refused. */
+  @Test
+  @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aSessionOfCollidingTopicIdsIsAnsweredQuickly() {
+    fetch(request(0).setMaxRecords(0));
+    int epoch = 1;
+    for (int first = 100; first < ShareSession.PARTITIONS_MAX; first += 100) {
+      ShareFetchRequestData request = request(epoch++).setMaxRecords(0);
+      request.topics().clear(101);
+      for (int id = first; id < first + 100; id++) {
+        FetchTopic topic = new FetchTopic().setTopicId(new Uuid(id, id));
+        topic.partitions().add(new FetchPartition());
+        request.topics().add(topic);
+      }
+      assertThat(fetch(request).errorMessage()).isNull();
+    }
+
+    ShareFetchHandler leadingNothing =
+        handler(new PartitionLookup(new LedPartitions(), controller.publisher()));
+    for (int i = 0; i < 10; i++) {
+      var sent = HandlerCalls.start(leadingNothing, 2, request(epoch++), connection).sent();
+      loop.runScheduled();
+      assertThat(((ShareFetchResponseData) sent.join()).responses().size()).isEqualTo(9_900);
+    }
   }
 
   /** A connection to a coordinator takes 1,000 calls. */

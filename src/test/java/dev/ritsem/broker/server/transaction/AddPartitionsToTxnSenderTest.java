@@ -17,6 +17,7 @@ import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.RecordedTransactions;
 import dev.ritsem.broker.server.handler.transaction.AddPartitionsToTxnHandler;
+import dev.ritsem.testing.CollidingNames;
 import dev.ritsem.testing.ManualClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +130,73 @@ class AddPartitionsToTxnSenderTest {
     sent.get(0).answer(ErrorCode.NONE);
 
     assertThat(sent.get(BrokerBatches.IN_FLIGHT_MAX).request().transactions().size()).isOne();
+  }
+
+  private static Set<TopicPartition> colliding(int topics) {
+    return IntStream.range(0, topics)
+        .mapToObj(i -> new TopicPartition(CollidingNames.of(i, 40), 0))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void manyTopicsAreAskedForPieceByPiece() {
+    Set<TopicPartition> many = colliding(550);
+    var answer = sender.addOrVerify("eve", "id", 77, (short) 3, many, true).toCompletableFuture();
+
+    for (int i = 0; i < 6; i++) {
+      assertThat(answer).isNotDone();
+      assertThat(sent).hasSize(i + 1);
+      assertThat(sent.get(i).request().transactions().find("id").topics().size())
+          .isLessThanOrEqualTo(100);
+      sent.get(i).answer(i == 0 ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.NONE);
+    }
+
+    assertThat(answer.getNow(Map.of()).keySet()).isEqualTo(many);
+    assertThat(answer.join().values()).filteredOn(ErrorCode.NONE::equals).hasSize(450);
+  }
+
+  @Test
+  void anErrorOfTheTransactionIsTheAnswerForTheRemainingPieces() {
+    var answer = sender.addOrVerify("eve", "id", 77, (short) 3, colliding(250), false);
+
+    sent.get(0).answer(ErrorCode.NONE);
+    sent.get(1).answer(ErrorCode.PRODUCER_FENCED);
+
+    assertThat(sent).hasSize(2);
+    assertThat(answer.toCompletableFuture().getNow(Map.of()).values())
+        .hasSize(250)
+        .filteredOn(ErrorCode.PRODUCER_FENCED::equals)
+        .hasSize(150);
+  }
+
+  /** The partitions of an entry are a keyed collection in the response. */
+  @Test
+  void aTopicWithManyPartitionsHasSeveralEntries() {
+    Set<TopicPartition> many =
+        IntStream.range(0, 250)
+            .mapToObj(i -> new TopicPartition("t", i))
+            .collect(Collectors.toSet());
+    var answer = sender.addOrVerify("eve", "id", 77, (short) 3, many, true);
+
+    assertThat(sent.get(0).request().transactions().find("id").topics())
+        .extracting(topic -> topic.partitions().size())
+        .containsExactly(100, 100, 50);
+    sent.get(0).answer(ErrorCode.NONE);
+    assertThat(answer.toCompletableFuture().getNow(Map.of()).values())
+        .hasSize(250)
+        .containsOnly(ErrorCode.NONE);
+  }
+
+  @Test
+  void aRequestHasFewTopics() {
+    for (int i = 0; i < BrokerBatches.IN_FLIGHT_MAX + 20; i++) {
+      var unused = sender.addOrVerify("eve", "id-" + i, 77, (short) 3, colliding(100), true);
+    }
+
+    sent.get(0).answer(ErrorCode.NONE);
+
+    assertThat(sent.get(BrokerBatches.IN_FLIGHT_MAX).request().transactions().size())
+        .isLessThan(10);
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.Refusal;
 import dev.ritsem.broker.server.handler.ResponseSender;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import java.util.List;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.acl.AclOperation;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatureResult;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatureResultCollection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,9 +67,12 @@ public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeature
   private static UpdateFeaturesResponseData done(List<FeatureUpdate> updates, short version) {
     UpdateFeaturesResponseData response = new UpdateFeaturesResponseData();
     if (version < FIRST_VERSION_WITHOUT_RESULTS) {
-      updates.forEach(
-          update ->
-              response.results().add(new UpdatableFeatureResult().setFeature(update.feature())));
+      response.setResults(
+          KeyedCollections.of(
+              updates.stream()
+                  .map(update -> new UpdatableFeatureResult().setFeature(update.feature()))
+                  .toList(),
+              UpdatableFeatureResultCollection::new));
     }
     return response;
   }

@@ -13,14 +13,16 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.GroupLimits;
-import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.Refusal;
 import dev.ritsem.broker.server.handler.ResponseSender;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.share.ShareGroupStates;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import dev.ritsem.wire.protocol.WireIds;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.apache.kafka.common.acl.AclOperation;
@@ -59,18 +61,14 @@ public final class AlterShareGroupOffsetsHandler
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     GroupLimits.checkGroupId(request.groupId());
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
-    AlterShareGroupOffsetsResponseData response =
-        new AlterShareGroupOffsetsResponseData()
-            .setResponses(
-                KeyedResults.like(
-                    request.topics(), AlterShareGroupOffsetsResponseTopicCollection::new));
+    List<AlterShareGroupOffsetsResponseTopic> topics = new ArrayList<>();
     Map<TopicId, TopicPartitions> altered = new HashMap<>();
     Map<SharePartitionKey, Long> offsets = new HashMap<>();
     Map<SharePartitionKey, AlterShareGroupOffsetsResponsePartition> answers = new HashMap<>();
     for (AlterShareGroupOffsetsRequestTopic topic : request.topics()) {
       AlterShareGroupOffsetsResponseTopic answer =
           new AlterShareGroupOffsetsResponseTopic().setTopicName(topic.topicName());
-      response.responses().add(answer);
+      topics.add(answer);
       boolean isAllowed = permissions.allow(topic.topicName());
       TopicImage image = isAllowed ? partitions.topic(topic.topicName()) : null;
       if (image != null) {
@@ -100,6 +98,10 @@ public final class AlterShareGroupOffsetsHandler
         answers.put(key, part);
       }
     }
+    AlterShareGroupOffsetsResponseData response =
+        new AlterShareGroupOffsetsResponseData()
+            .setResponses(
+                KeyedCollections.of(topics, AlterShareGroupOffsetsResponseTopicCollection::new));
     if (altered.isEmpty()) {
       reply.send(response);
       return;

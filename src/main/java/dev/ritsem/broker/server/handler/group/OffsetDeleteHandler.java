@@ -14,6 +14,7 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.broker.server.handler.KeyedResults;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
@@ -65,8 +66,7 @@ public final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteReq
     private final OffsetDeleteResponseData response = new OffsetDeleteResponseData();
 
     Deletion(OffsetDeleteRequestData request, ClusterImage image, RequestAccess access) {
-      response.setTopics(
-          KeyedResults.like(request.topics(), OffsetDeleteResponseTopicCollection::new));
+      List<OffsetDeleteResponseTopic> topics = new ArrayList<>();
       for (OffsetDeleteRequestTopic topic : request.topics()) {
         TopicImage known = TopicsImage.of(image).find(topic.name());
         boolean allowed = access.allows(AclOperation.READ, ResourceType.TOPIC, topic.name());
@@ -84,17 +84,16 @@ public final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteReq
             place.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
           }
         }
-        response
-            .topics()
-            .add(
-                new OffsetDeleteResponseTopic()
-                    .setName(topic.name())
-                    .setPartitions(
-                        KeyedResults.of(
-                            answers,
-                            request.topics().size(),
-                            OffsetDeleteResponsePartitionCollection::new)));
+        topics.add(
+            new OffsetDeleteResponseTopic()
+                .setName(topic.name())
+                .setPartitions(
+                    KeyedResults.of(
+                        answers,
+                        request.topics().size(),
+                        OffsetDeleteResponsePartitionCollection::new)));
       }
+      response.setTopics(KeyedCollections.of(topics, OffsetDeleteResponseTopicCollection::new));
     }
 
     OffsetDeleteResponseData answered(List<ErrorCode> errors) {

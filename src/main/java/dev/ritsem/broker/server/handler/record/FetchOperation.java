@@ -520,7 +520,7 @@ final class FetchOperation implements Runnable {
                                 .setHost(address.host())
                                 .setPort(address.port())
                                 .setRack(broker.rack())))
-        .ifPresent(response.nodeEndpoints()::add);
+        .ifPresent(endpoint -> response.nodeEndpoints().add(endpoint));
   }
 
   /** Null if the partition is not here; the read then reports the error. */

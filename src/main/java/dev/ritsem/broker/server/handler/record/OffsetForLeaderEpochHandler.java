@@ -5,9 +5,11 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
-import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TopicPermissions;
+import dev.ritsem.wire.protocol.KeyedCollections;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -35,18 +37,17 @@ public final class OffsetForLeaderEpochHandler
         context.access().allowsQuietlyOnCluster(AclOperation.CLUSTER_ACTION)
             ? TopicPermissions.ofBrokers(context.access())
             : new TopicPermissions(context.access(), AclOperation.DESCRIBE);
-    OffsetForLeaderEpochResponseData response =
-        new OffsetForLeaderEpochResponseData()
-            .setTopics(
-                KeyedResults.like(request.topics(), OffsetForLeaderTopicResultCollection::new));
+    List<OffsetForLeaderTopicResult> topics = new ArrayList<>();
     for (OffsetForLeaderTopic topic : request.topics()) {
       OffsetForLeaderTopicResult results = new OffsetForLeaderTopicResult().setTopic(topic.topic());
-      response.topics().add(results);
+      topics.add(results);
       for (OffsetForLeaderPartition partition : topic.partitions()) {
         results.partitions().add(find(topic.topic(), partition, permissions));
       }
     }
-    reply.send(response);
+    reply.send(
+        new OffsetForLeaderEpochResponseData()
+            .setTopics(KeyedCollections.of(topics, OffsetForLeaderTopicResultCollection::new)));
   }
 
   private EpochEndOffset find(

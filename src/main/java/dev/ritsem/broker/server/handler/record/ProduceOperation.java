@@ -22,12 +22,12 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.delivery.DelayedDelivery;
 import dev.ritsem.broker.server.delivery.DeliveryRules;
-import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.LeaderConfirmation;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.handler.TransactionVerification;
 import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.BatchRejected;
@@ -159,23 +159,21 @@ final class ProduceOperation {
     this.confirmation = confirmation;
     this.settings = settings;
     this.permissions = new TopicPermissions(context.access(), AclOperation.WRITE);
-    response.setResponses(
-        KeyedResults.like(request.topicData(), TopicProduceResponseCollection::new));
+    List<TopicProduceResponse> topics = new ArrayList<>(request.topicData().size());
     for (TopicProduceData topic : request.topicData()) {
       List<PartitionProduceResponse> results = new ArrayList<>(topic.partitionData().size());
-      response
-          .responses()
-          .add(
-              new TopicProduceResponse()
-                  .setName(topic.name())
-                  .setTopicId(topic.topicId())
-                  .setPartitionResponses(results));
+      topics.add(
+          new TopicProduceResponse()
+              .setName(topic.name())
+              .setTopicId(topic.topicId())
+              .setPartitionResponses(results));
       for (PartitionProduceData partition : topic.partitionData()) {
         Part part = new Part(topic, partition);
         results.add(part.response);
         parts.add(part);
       }
     }
+    response.setResponses(KeyedCollections.of(topics, TopicProduceResponseCollection::new));
     this.unfinished = new AtomicInteger(parts.size());
   }
 

@@ -7,14 +7,16 @@ import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.RequestTask;
-import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.ShareVersion;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.share.ShareGroupValues;
 import dev.ritsem.broker.server.share.ShareSession;
 import dev.ritsem.broker.server.share.ShareSessions;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import dev.ritsem.wire.protocol.WireIds;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.acl.AclOperation;
@@ -65,8 +67,6 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
     TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
     ShareAcknowledgeResponseData response =
         new ShareAcknowledgeResponseData()
-            .setResponses(
-                KeyedResults.like(request.topics(), ShareAcknowledgeTopicResponseCollection::new))
             .setAcquisitionLockTimeoutMs(values.lockDurationMs(request.groupId()));
     // One more than there are, so that the response waits for the end of this method.
     AtomicInteger open = new AtomicInteger(1);
@@ -82,10 +82,11 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
           }
         };
     Set<SharePartitionKey> acknowledged = new HashSet<>();
+    List<ShareAcknowledgeTopicResponse> topics = new ArrayList<>();
     for (AcknowledgeTopic topic : request.topics()) {
       ShareAcknowledgeTopicResponse answer =
           new ShareAcknowledgeTopicResponse().setTopicId(topic.topicId());
-      response.responses().add(answer);
+      topics.add(answer);
       for (AcknowledgePartition partition : topic.partitions()) {
         PartitionData part = new PartitionData().setPartitionIndex(partition.partitionIndex());
         answer.partitions().add(part);
@@ -113,6 +114,8 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
                     }));
       }
     }
+    response.setResponses(
+        KeyedCollections.of(topics, ShareAcknowledgeTopicResponseCollection::new));
     completed.run();
   }
 

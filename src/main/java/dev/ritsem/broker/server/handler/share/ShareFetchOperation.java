@@ -14,7 +14,6 @@ import dev.ritsem.broker.server.RequestTask;
 import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.ClientAddress;
 import dev.ritsem.broker.server.handler.ColdReads;
-import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.ReadingTurns;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.quota.ConnectionQuota;
@@ -24,6 +23,7 @@ import dev.ritsem.broker.server.share.SharePartition;
 import dev.ritsem.broker.server.share.SharePartition.Acquired;
 import dev.ritsem.broker.server.share.ShareSession;
 import dev.ritsem.broker.server.share.ShareSessions;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.RecordsSlice;
@@ -465,21 +465,21 @@ final class ShareFetchOperation {
     isEnded = true;
     ShareFetchResponseData response =
         new ShareFetchResponseData()
-            .setResponses(
-                new ShareFetchableTopicResponseCollection(KeyedResults.capacity(answers.size())))
             .setAcquisitionLockTimeoutMs(parts.values().lockDurationMs(request.groupId()));
+    Map<Uuid, ShareFetchableTopicResponse> topics = new LinkedHashMap<>();
     long bytes = 0;
     for (Map.Entry<SharePartitionKey, PartitionData> answer : answers.entrySet()) {
-      Uuid topicId = WireIds.uuid(answer.getKey().topicId());
-      ShareFetchableTopicResponse topic = response.responses().find(topicId);
-      if (topic == null) {
-        topic = new ShareFetchableTopicResponse().setTopicId(topicId);
-        response.responses().add(topic);
-      }
-      topic.partitions().add(answer.getValue());
+      topics
+          .computeIfAbsent(
+              WireIds.uuid(answer.getKey().topicId()),
+              id -> new ShareFetchableTopicResponse().setTopicId(id))
+          .partitions()
+          .add(answer.getValue());
       bytes += answer.getValue().records().sizeInBytes();
       addEndpoint(response, answer.getValue().currentLeader().leaderId());
     }
+    response.setResponses(
+        KeyedCollections.of(topics.values(), ShareFetchableTopicResponseCollection::new));
     ConnectionQuota quota = context.connection().quota();
     if (quota != null) {
       quota.addFetched(context.clientId(), bytes);

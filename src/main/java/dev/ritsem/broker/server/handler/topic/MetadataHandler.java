@@ -28,6 +28,7 @@ import dev.ritsem.broker.server.handler.AuthorizedOperations;
 import dev.ritsem.broker.server.handler.ClientAddress;
 import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.ResponseSender;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import dev.ritsem.wire.protocol.WireIds;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -187,18 +188,15 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
 
   private MetadataResponseData answerAll(MetadataRequestData request, RequestContext context) {
     ClusterImage image = images.current();
-    MetadataResponseData response =
-        cluster(image, request, context)
-            .setTopics(
-                new MetadataResponseTopicCollection(
-                    KeyedResults.capacity(TopicsImage.of(image).size())));
+    List<MetadataResponseTopic> topics = new ArrayList<>();
     RequestAccess access = context.access();
     for (TopicImage topic : TopicsImage.of(image).all()) {
       if (access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
-        response.topics().add(describe(topic, image, request, context));
+        topics.add(describe(topic, image, request, context));
       }
     }
-    return response;
+    return cluster(image, request, context)
+        .setTopics(KeyedCollections.of(topics, MetadataResponseTopicCollection::new));
   }
 
   private MetadataResponseData answer(

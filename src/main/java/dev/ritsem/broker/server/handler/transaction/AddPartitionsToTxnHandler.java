@@ -16,6 +16,7 @@ import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.ResponseParts;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -246,8 +247,7 @@ public final class AddPartitionsToTxnHandler
 
   private static AddPartitionsToTxnResult result(TransactionErrors outcome) {
     Requested requested = outcome.requested();
-    AddPartitionsToTxnTopicResultCollection topics =
-        KeyedResults.like(requested.topics(), AddPartitionsToTxnTopicResultCollection::new);
+    List<AddPartitionsToTxnTopicResult> topics = new ArrayList<>();
     for (AddPartitionsToTxnTopic topic : requested.topics()) {
       List<AddPartitionsToTxnPartitionResult> partitions = new ArrayList<>();
       for (int partition : topic.partitions()) {
@@ -271,7 +271,7 @@ public final class AddPartitionsToTxnHandler
     }
     return new AddPartitionsToTxnResult()
         .setTransactionalId(requested.transactionalId())
-        .setTopicResults(topics);
+        .setTopicResults(KeyedCollections.of(topics, AddPartitionsToTxnTopicResultCollection::new));
   }
 
   private static AddPartitionsToTxnResponseData response(
@@ -282,9 +282,8 @@ public final class AddPartitionsToTxnHandler
       return new AddPartitionsToTxnResponseData()
           .setResultsByTopicV3AndBelow(results.get(0).topicResults());
     }
-    AddPartitionsToTxnResultCollection all =
-        new AddPartitionsToTxnResultCollection(KeyedResults.capacity(results.size()));
-    all.addAll(results);
-    return new AddPartitionsToTxnResponseData().setResultsByTransaction(all);
+    return new AddPartitionsToTxnResponseData()
+        .setResultsByTransaction(
+            KeyedCollections.of(results, AddPartitionsToTxnResultCollection::new));
   }
 }

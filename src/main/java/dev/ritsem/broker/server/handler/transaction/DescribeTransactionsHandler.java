@@ -8,10 +8,11 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
-import dev.ritsem.broker.server.handler.KeyedResults;
 import dev.ritsem.broker.server.handler.NamedGroups;
 import dev.ritsem.broker.server.handler.Refusal;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
@@ -53,8 +54,7 @@ public final class DescribeTransactionsHandler
   }
 
   private static TransactionState answer(TransactionDescription transaction, RequestAccess access) {
-    TopicDataCollection topics =
-        new TopicDataCollection(KeyedResults.capacity(transaction.partitions().size()));
+    Map<String, TopicData> topics = new LinkedHashMap<>();
     Map<String, Boolean> allowed = new HashMap<>();
     for (TopicPartition partition : transaction.partitions()) {
       if (!allowed.computeIfAbsent(
@@ -62,12 +62,10 @@ public final class DescribeTransactionsHandler
           name -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, name))) {
         continue;
       }
-      TopicData topic = topics.find(partition.topic());
-      if (topic == null) {
-        topic = new TopicData().setTopic(partition.topic());
-        topics.add(topic);
-      }
-      topic.partitions().add(partition.partition());
+      topics
+          .computeIfAbsent(partition.topic(), name -> new TopicData().setTopic(name))
+          .partitions()
+          .add(partition.partition());
     }
     return new TransactionState()
         .setTransactionalId(transaction.transactionalId())
@@ -76,7 +74,7 @@ public final class DescribeTransactionsHandler
         .setTransactionStartTimeMs(transaction.startMs())
         .setProducerId(transaction.producerId())
         .setProducerEpoch(transaction.producerEpoch())
-        .setTopics(topics);
+        .setTopics(KeyedCollections.of(topics.values(), TopicDataCollection::new));
   }
 
   private static TransactionState refused(String transactionalId, Refusal refusal) {

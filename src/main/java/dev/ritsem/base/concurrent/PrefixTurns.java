@@ -74,13 +74,36 @@ public final class PrefixTurns<T> {
 
   /** Removes the item whose turn it is. There must be one. */
   public T remove() {
+    return removeNext(/* endsTurn= */ true);
+  }
+
+  /** Like {@link #remove()}, but the item's prefixes keep their turn until {@link #endTurn}. */
+  public T removeWithinTurn() {
+    return removeNext(/* endsTurn= */ false);
+  }
+
+  /** Puts each prefix of this name behind the others. No item of the name needs to be left. */
+  public void endTurn(String name) {
+    String ended = name + END;
+    Branch branch = root;
+    while (branch != null && !branch.branches.isEmpty() && ended.startsWith(branch.prefix)) {
+      char key = ended.charAt(branch.prefix.length());
+      Branch served = branch.branches.remove(key);
+      if (served != null) {
+        branch.branches.put(key, served);
+      }
+      branch = served;
+    }
+  }
+
+  private T removeNext(boolean endsTurn) {
     Branch top = Objects.requireNonNull(root);
     Branch leaf = top;
     while (leaf.items.isEmpty()) {
       leaf = leaf.next();
     }
     T item = leaf.items.remove();
-    root = afterTurn(top);
+    root = afterRemoval(top, endsTurn);
     return item;
   }
 
@@ -151,15 +174,17 @@ public final class PrefixTurns<T> {
     return branch.branches.size() == 1 ? branch.next() : branch;
   }
 
-  /** What is left of a branch that has had its turn. */
-  private @Nullable Branch afterTurn(Branch branch) {
+  /** What is left of a branch whose next item was removed. */
+  private @Nullable Branch afterRemoval(Branch branch, boolean endsTurn) {
     if (branch.branches.isEmpty()) {
       return branch.items.isEmpty() ? null : branch;
     }
     Branch served = branch.next();
     char key = served.prefix.charAt(branch.prefix.length());
-    branch.branches.remove(key);
-    Branch left = afterTurn(served);
+    Branch left = afterRemoval(served, endsTurn);
+    if (endsTurn || left == null) {
+      branch.branches.remove(key);
+    }
     if (left != null) {
       branch.branches.put(key, left);
     }

@@ -32,6 +32,28 @@ class PrefixTurnsTest {
   }
 
   @Test
+  void aTurnLastsUntilItIsEnded() {
+    add("a1", "a1", "a2", "a2", "a3", "b", "b");
+    assertThat(List.of(turns.removeWithinTurn(), turns.removeWithinTurn())).containsOnly("a1");
+    assertThat(turns.removeWithinTurn()).isEqualTo("a2");
+
+    turns.endTurn("a2");
+
+    assertThat(removeAll()).containsExactly("b", "a3", "b", "a2");
+  }
+
+  @Test
+  void aNameWithoutItemsEndsTheTurnOfItsPrefixesOnly() {
+    add("a", "abc1", "abc2", "b");
+    assertThat(turns.removeWithinTurn()).isEqualTo("a");
+
+    turns.endTurn("a");
+    turns.endTurn("c");
+
+    assertThat(removeAll()).containsExactly("b", "abc1", "abc2");
+  }
+
+  @Test
   void aNameMayBeThePrefixOfAnother() {
     add("ab", "ab", "a", "abc");
 

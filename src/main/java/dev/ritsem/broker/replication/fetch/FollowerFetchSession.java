@@ -6,7 +6,6 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.replication.fetch.PendingFollowerFetch.Kind;
 import dev.ritsem.broker.replication.fetch.PendingFollowerFetch.State;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -18,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The leader's side of a follower's connection. It keeps the follower's fetch requests, at most one
  * per partition, until their partitions have new records, and responds to them in turn.
  *
- * <p>Partitions with something to send are in one queue. Each sends once, not more than {@value
- * #FAIR_BYTES} bytes while others wait, and is queued again with its next request. Nothing is read
- * from a log before the connection can take it.
+ * <p>Partitions with something to send are in one {@link FollowerFetchQueue}. Each sends once, not
+ * more than {@value #FAIR_BYTES} bytes while others wait, and is queued again with its next
+ * request. Nothing is read from a log before the connection can take it.
  *
  * <p>A larger batch cannot be divided, so its partition moves to a second queue. The two queues
  * share the connection by bytes: small appends do not wait for every large batch, and large batches
@@ -58,13 +57,13 @@ public final class FollowerFetchSession {
   private final Map<PendingFollowerFetch.Key, PendingFollowerFetch> fetches = new LinkedHashMap<>();
 
   /**
-   * Partitions to send next, longest waiting first: each READY one once, here or in {@link
-   * #oversized}, and some that were removed.
+   * Partitions to send next: each READY one once, here or in {@link #oversized}, and some that were
+   * removed.
    */
-  private final ArrayDeque<PendingFollowerFetch> ready = new ArrayDeque<>();
+  private final FollowerFetchQueue ready;
 
   /** READY partitions taken from {@link #ready} because their next batch exceeds a fair turn. */
-  private final ArrayDeque<PendingFollowerFetch> oversized = new ArrayDeque<>();
+  private final FollowerFetchQueue oversized;
 
   /** Partitions whose logs have grown or whose leadership has ended; filled on any thread. */
   private final ConcurrentLinkedQueue<PendingFollowerFetch> appended =
@@ -105,6 +104,8 @@ public final class FollowerFetchSession {
     this.throttle = throttle;
     this.clock = clock;
     this.keepalive = new Keepalive(clock);
+    this.ready = new FollowerFetchQueue(source);
+    this.oversized = new FollowerFetchQueue(source);
   }
 
   // Events of the connection.
@@ -231,7 +232,7 @@ public final class FollowerFetchSession {
     if (pending.state != State.READY) {
       pending.cancelWaiters();
       pending.state = State.READY;
-      ready.addLast(pending);
+      ready.add(pending);
     }
   }
 
@@ -242,7 +243,7 @@ public final class FollowerFetchSession {
   private void sendReady() {
     while (!closed && isAnyQueued() && outbound.isWritable()) {
       boolean isOversizedTurn = !oversized.isEmpty() && (ready.isEmpty() || readyCreditBytes <= 0);
-      PendingFollowerFetch pending = (isOversizedTurn ? oversized : ready).removeFirst();
+      PendingFollowerFetch pending = (isOversizedTurn ? oversized : ready).remove();
       FollowerFetchRequest fetch = pending.fetch;
       if (pending.state == State.READY && fetch != null) {
         answer(pending, fetch, isOversizedTurn);
@@ -281,9 +282,11 @@ public final class FollowerFetchSession {
     if (!isOversizedTurn && isAnyQueued() && isOversized(answer)) {
       // Read again in its turn: by then the log or its leadership may have changed.
       release(answer);
-      oversized.addLast(pending);
+      oversized.add(pending);
       return;
     }
+    (isOversizedTurn ? oversized : ready)
+        .charge(pending, answer.payload().sizeInBytes() + PeerFrame.TO_FOLLOWER_BYTES_MAX);
     boolean progressWanted = pending.progressWanted;
     pending.progressWanted = false;
     if (answer.endsFetch()) {

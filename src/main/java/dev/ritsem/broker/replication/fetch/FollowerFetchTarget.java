@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * epoch, and requests while it has no lease.
  */
 public interface FollowerFetchTarget {
+  /** The name of the topic, by which it takes turns on a busy connection. */
+  String topic();
+
   /**
    * Responds to a fetch request with the records that can be read without waiting, and reports to
    * the owner of the log that the follower has all records before the fetch offset. The same

@@ -57,6 +57,9 @@ final class PendingFollowerFetch {
   /** Null before the partition was found. */
   @Nullable FollowerFetchTarget partition;
 
+  /** The name under which it waits in a backlog; empty until a backlog has found the partition. */
+  String topic = "";
+
   /** The id of the newest fetch. */
   long fetchId;
 

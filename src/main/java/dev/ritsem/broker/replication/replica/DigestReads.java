@@ -28,6 +28,11 @@ final class DigestReads implements FollowerFetchTarget {
   }
 
   @Override
+  public String topic() {
+    return partition.id().topic();
+  }
+
+  @Override
   public FollowerFetchResponse answer(
       FollowerId follower, FollowerFetchRequest fetch, int maxBytes) {
     if (!fetch.equals(request)) {

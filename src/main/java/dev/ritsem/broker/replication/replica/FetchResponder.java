@@ -64,6 +64,11 @@ public final class FetchResponder implements FollowerFetchTarget {
   }
 
   @Override
+  public String topic() {
+    return partition.id().topic();
+  }
+
+  @Override
   public FollowerFetchResponse answer(
       FollowerId follower, FollowerFetchRequest request, int maxBytes) {
     ReplicaStatus status = partition.status();

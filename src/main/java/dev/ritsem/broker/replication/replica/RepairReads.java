@@ -38,6 +38,11 @@ final class RepairReads implements FollowerFetchTarget {
   }
 
   @Override
+  public String topic() {
+    return partition.id().topic();
+  }
+
+  @Override
   public FollowerFetchResponse answer(
       FollowerId follower, FollowerFetchRequest fetch, int maxBytes) {
     CompletableFuture<ByteBuffer> begun = read;

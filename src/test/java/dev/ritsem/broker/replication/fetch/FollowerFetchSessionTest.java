@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
@@ -232,6 +233,87 @@ class FollowerFetchSessionTest {
     assertThat(out.answers)
         .map(answer -> answer.substring(0, answer.indexOf(':')))
         .containsExactly("1", "4", "5", "6", "7", "2", "8", "9", "10", "11", "3");
+  }
+
+  @Test
+  void theBackloggedTopicsOfOnePrefixShareOneTurn() {
+    out.takesAnswers = 0;
+    for (int i = 0; i < 2_000; i++) {
+      fetch(waiting("mallory." + i, 1_000_000), 0, 0);
+    }
+    fetch(waiting("alice.orders", 1), 0, 0);
+    fetch(waiting("__consumer_offsets", 2), 0, 0);
+
+    take(3);
+
+    assertThat(out.sizes).containsExactly(FollowerFetchSession.FAIR_BYTES, 8, 16);
+  }
+
+  @Test
+  void theLargeBatchesOfOnePrefixShareOneTurn() {
+    out.takesAnswers = 0;
+    for (int i = 0; i < 2_000; i++) {
+      ModelPartition flood = withLargeBatch(i);
+      flood.topic = "mallory." + i;
+      fetch(flood, 0, 0);
+    }
+    take(1);
+    ModelPartition other = waiting("alice.orders", 40_000);
+    other.batchWords = 40_000;
+    fetch(other, 0, 0);
+
+    take(2);
+
+    assertThat(out.sizes).containsExactly(LARGE_BYTES, LARGE_BYTES, 320_000);
+  }
+
+  @Test
+  void manySmallAppendsFitInOneTurn() {
+    out.takesAnswers = 0;
+    for (int i = 0; i < 300; i++) {
+      fetch(waiting("busy", 1_000_000), 0, 0);
+    }
+    for (int i = 0; i < 200; i++) {
+      fetch(waiting("small", 1), 0, 0);
+    }
+
+    take(201);
+
+    assertThat(out.sizes).containsOnlyOnce(FollowerFetchSession.FAIR_BYTES);
+  }
+
+  @Test
+  void smallAppendsWithoutEndLeaveABusyTopicHalfOfTheConnection() {
+    out.takesAnswers = 0;
+    for (int i = 0; i < 100; i++) {
+      fetch(waiting("busy", 1_000_000), 0, 0);
+    }
+    ModelPartition one = waiting("small", 0);
+    ModelPartition two = waiting("small", 0);
+
+    for (int i = 0; i < 400; i++) {
+      for (ModelPartition small : List.of(one, two)) {
+        small.append(1_000);
+        fetch(small, small.logEnd - 1_000, 0);
+      }
+      take(1);
+    }
+
+    long smallBytes = one.sentBytes + two.sentBytes;
+    assertThat(out.sizes.stream().mapToLong(size -> size).sum() - smallBytes)
+        .isCloseTo(smallBytes, withinPercentage(15));
+  }
+
+  @Test
+  void aShortQueueKeepsTheOrderOfArrival() {
+    out.takesAnswers = 0;
+    for (int i = 1; i <= FollowerFetchQueue.IN_ORDER_MAX; i++) {
+      fetch(waiting("topic-" + (i % 3), 20_000 + i), 0, 0);
+    }
+
+    take(FollowerFetchQueue.IN_ORDER_MAX);
+
+    assertThat(out.sizes).hasSize(FollowerFetchQueue.IN_ORDER_MAX).isSorted();
   }
 
   @Test
@@ -502,6 +584,13 @@ class FollowerFetchSessionTest {
     ModelPartition partition = partition(number);
     partition.batchWords = LARGE_BYTES / ModelPartition.WORD;
     partition.append(partition.batchWords);
+    return partition;
+  }
+
+  private ModelPartition waiting(String topic, int words) {
+    ModelPartition partition = partition(partitions.size());
+    partition.topic = topic;
+    partition.append(words);
     return partition;
   }
 

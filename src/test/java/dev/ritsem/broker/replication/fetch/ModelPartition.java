@@ -20,6 +20,7 @@ final class ModelPartition implements FollowerFetchTarget {
   static final int WORD = Long.BYTES;
 
   final TopicId topicId;
+  String topic = "events";
   int leaderEpoch = 5;
   long logEnd;
   long followerEnd;
@@ -63,6 +64,11 @@ final class ModelPartition implements FollowerFetchTarget {
 
   int waiters() {
     return waiting.size();
+  }
+
+  @Override
+  public String topic() {
+    return topic;
   }
 
   @Override

@@ -15,6 +15,9 @@ final class SimulatedReplication {
 
   static final long HANDED_OUT_BYTES_MAX = 20_000;
 
+  /** In many partitions at once, enough for their topics to take turns. */
+  private static final int BURST_WORDS = 4_000;
+
   final SimulatedLoop loop = new SimulatedLoop();
   final Random random;
   private final List<ModelPartition> partitions = new ArrayList<>();
@@ -32,20 +35,32 @@ final class SimulatedReplication {
 
   SimulatedReplication(Random random) {
     this(
-        random, new ReplicationThrottleTest.FixedRules(), new ReplicationThrottleTest.FixedRules());
+        random,
+        new ReplicationThrottleTest.FixedRules(),
+        new ReplicationThrottleTest.FixedRules(),
+        3 * FollowerFetchQueue.IN_ORDER_MAX);
   }
 
   SimulatedReplication(
       Random random, ReplicationThrottle.Rules leading, ReplicationThrottle.Rules following) {
+    this(random, leading, following, 8);
+  }
+
+  private SimulatedReplication(
+      Random random,
+      ReplicationThrottle.Rules leading,
+      ReplicationThrottle.Rules following,
+      int partitionsMax) {
     this.random = random;
     this.dialler = new SimulatedDialler(this);
     this.leaderThrottle = new ReplicationThrottle(leading);
     this.link =
         new LeaderLinkCore(
             dialler, loop, HANDED_OUT_BYTES_MAX, FOLLOWER, new ReplicationThrottle(following));
-    int count = 1 + random.nextInt(8);
+    int count = 1 + random.nextInt(partitionsMax);
     for (int i = 0; i < count; i++) {
       ModelPartition partition = new ModelPartition(i + 1);
+      partition.topic = Integer.toBinaryString(i / 2);
       partitions.add(partition);
       followers.add(new ModelFollower(this, partition));
     }
@@ -108,6 +123,7 @@ final class SimulatedReplication {
   /** Faults of every kind for a while. */
   void storm(long ms) {
     long end = loop.nowMs() + ms;
+    appendToAll(BURST_WORDS);
     while (loop.nowMs() < end) {
       loop.advanceMs(1 + random.nextInt(40));
       ModelPartition partition = partitions.get(random.nextInt(partitions.size()));

@@ -60,6 +60,11 @@ final class FilePartition implements FollowerFetchTarget {
   }
 
   @Override
+  public String topic() {
+    return "file";
+  }
+
+  @Override
   public FollowerFetchResponse answer(
       FollowerId follower, FollowerFetchRequest fetch, int maxBytes) {
     answers.incrementAndGet();

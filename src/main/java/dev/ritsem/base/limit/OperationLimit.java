@@ -72,7 +72,10 @@ public enum OperationLimit {
   BEANS_OF_TOPICS(20),
   /** The Kerberos logins of the last minutes. They stay, and are not charged. */
   REPLAY_CACHE(32),
-  /** One reading of the lag of all groups. A node may run two. */
+  /**
+   * One reading of the lag of all groups, with what is kept of the previous one. A node may run
+   * two: one for the console and its history, and one for the metrics of the cluster.
+   */
   LAG_READING(8);
 
   private final int partOfTheHeap;

@@ -108,6 +108,12 @@ final class ClusterReadings {
     return new Refreshed<>(() -> state.get().thenCompose(reading), age, clock, background);
   }
 
+  /** Frees the memory of the values that no page has asked for lately. */
+  void releaseStale() {
+    List.of(state, consoles, groups, rates, clients, directories, connectors, balancer)
+        .forEach(Refreshed::releaseIfStale);
+  }
+
   /** The state without the topics that the user may not see. */
   CompletionStage<ClusterState> visibleState(HttpCall call) {
     return state.get().thenApply(known -> VisibleParts.of(call, known));

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,6 +46,7 @@ public final class ConsoleRoutes {
    * @param schemas decode keys and values, for each user; null if nothing does
    * @param background begins readings for which no response waits, and views that had to wait for
    *     their turn
+   * @param periodically repeats the task that releases stale readings
    */
   public static List<HttpRoute> of(
       BrokerId self,
@@ -55,8 +57,10 @@ public final class ConsoleRoutes {
       Supplier<List<RecordedChange>> changes,
       Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
-      Executor background) {
+      Executor background,
+      Consumer<Runnable> periodically) {
     ClusterReadings readings = new ClusterReadings(self, monitor, clock, background);
+    periodically.accept(readings::releaseStale);
     ClusterViews views = new ClusterViews(self, monitor, readings);
     HealthPage health = new HealthPage(readings);
     TopicViews topics = new TopicViews(readings);

@@ -27,6 +27,9 @@ public final class ConsoleService implements Service {
   /** The history takes a sample in each minute, also if a timer is late. */
   private static final Duration SAMPLE_CHECK = Duration.ofSeconds(20);
 
+  /** How often readings that no page shows any longer are released. */
+  private static final Duration STALE_CHECK = Duration.ofSeconds(10);
+
   /** Actions that wait for a worker of Kafka Connect. */
   private static final int ACTIONS_WAITING_MAX = 20;
 
@@ -38,24 +41,27 @@ public final class ConsoleService implements Service {
   @Override
   public void start(ServiceContext node) {
     Executor threads = IdleThreads.of("ritsem-console", THREADS);
-    ClusterHistory history = new ClusterHistory(node.newMonitor(threads), node.clock());
+    // The history and the pages share a monitor, so that they never run two readings of the lag.
+    ClusterMonitor monitor = node.newMonitor(threads);
+    ClusterHistory history = new ClusterHistory(monitor, node.clock());
     node.every(SAMPLE_CHECK, history::sampleIfDue);
     node.answer(
         RitsemCalls.DESCRIBE_CONSOLE,
         (request, caller) ->
             CompletableFuture.completedFuture(
                 new ConsoleReport(node.url(), history.of(request.series()))));
-    node.serve("", () -> paths(node, threads));
+    node.serve("", () -> paths(node, monitor, threads));
   }
 
-  private static List<HttpRoute> paths(ServiceContext node, Executor threads) {
+  private static List<HttpRoute> paths(
+      ServiceContext node, ClusterMonitor monitor, Executor threads) {
     Executor searching = IdleThreads.of("ritsem-console-search", THREADS);
     List<HttpRoute> paths =
         new ArrayList<>(
             ConsoleRoutes.of(
                 node.nodeId(),
                 node::clusterId,
-                node.newMonitor(threads),
+                monitor,
                 new RecordBrowser(
                     node.brokers(),
                     node.nodeId(),
@@ -66,15 +72,16 @@ public final class ConsoleService implements Service {
                 node::history,
                 node::schemasOf,
                 node.clock(),
-                threads));
-    ClusterMonitor monitor = node.newMonitor(threads);
+                threads,
+                task -> node.every(STALE_CHECK, task)));
+    ClusterMonitor ofActions = node.newMonitor(threads);
     paths.addAll(
         ConsoleActions.of(
             new ConsoleActions.Parts(
                 node,
                 new UserThreads(IdleThreads.of("ritsem-console-actions", THREADS), THREADS),
                 IdleThreads.of("ritsem-console-connect", THREADS, ACTIONS_WAITING_MAX, 0),
-                () -> monitor.state().thenCompose(monitor::connectors),
+                () -> ofActions.state().thenCompose(ofActions::connectors),
                 () -> WorkerEndpoints.clients(node.settings()))));
     return paths;
   }

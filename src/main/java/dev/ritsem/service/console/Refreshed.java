@@ -30,7 +30,7 @@ final class Refreshed<T> {
   private final Clock clock;
   private final Executor background;
 
-  /** The last value that could be read. */
+  /** The last value that could be read; null once it is stale. */
   private @Nullable T value;
 
   private long readNanos;
@@ -98,8 +98,15 @@ final class Refreshed<T> {
     if (!isFresh() && running == null) {
       background.execute(this::get);
     }
-    return Optional.ofNullable(value)
-        .filter(known -> ageNanos() < KEPT * Math.max(ageNanosMax, pauseNanos));
+    releaseIfStale();
+    return Optional.ofNullable(value);
+  }
+
+  /** Forgets a value that is too old to be shown. */
+  synchronized void releaseIfStale() {
+    if (ageNanos() >= KEPT * Math.max(ageNanosMax, pauseNanos)) {
+      value = null;
+    }
   }
 
   private boolean isFresh() {

@@ -55,7 +55,7 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
   private CompletionStage<HttpReply> groups(HttpCall call, String prefix) {
     return monitor
         .state()
-        .thenCompose(monitor::groupNames)
+        .thenCompose(state -> monitor.groupNames(state, group -> mayDescribe(call, group)))
         .thenApply(
             names -> {
               if (!names.missing().isEmpty()) {
@@ -63,8 +63,7 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
                     UNAVAILABLE,
                     "some groups could not be listed: " + String.join("; ", names.missing()));
               }
-              List<String> shown =
-                  names.known().stream().filter(group -> mayDescribe(call, group)).toList();
+              List<String> shown = names.known();
               if (shown.stream().mapToLong(String::length).sum() > NAME_CHARACTERS_MAX) {
                 throw HttpException.responseTooLarge();
               }

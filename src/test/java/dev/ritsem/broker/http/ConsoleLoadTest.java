@@ -245,7 +245,8 @@ class ConsoleLoadTest {
             List::of,
             schemas,
             clock,
-            background));
+            background,
+            task -> {}));
   }
 
   @Test

@@ -94,9 +94,10 @@ class ConsolePermissionsTest {
                   ConsolePermissionsTest::changes,
                   user -> null,
                   new ManualClock(0),
-                  Runnable::run)
+                  Runnable::run,
+                  task -> {})
                   .stream(),
-              MetricsRoutes.of(metrics(), reader, new ManualClock(0)).stream())
+              MetricsRoutes.of(metrics(), reader, new ManualClock(0), task -> {}).stream())
           .toList();
 
   private static List<RecordedChange> changes() {

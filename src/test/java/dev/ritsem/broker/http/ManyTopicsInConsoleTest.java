@@ -53,7 +53,8 @@ class ManyTopicsInConsoleTest {
           List::of,
           user -> null,
           new ManualClock(0),
-          Runnable::run);
+          Runnable::run,
+          task -> {});
 
   /** Offsets and sizes never come. */
   private static CompletionStage<ApiMessage> respond(ApiKeys api) {

@@ -179,7 +179,8 @@ class ConsoleFailuresTest {
                 List::of,
                 user -> null,
                 SystemClock.INSTANCE,
-                threads));
+                threads,
+                task -> {}));
     paths.add(
         HttpRoute.get("/health/live", "")
             .forEveryone()

@@ -72,6 +72,23 @@ class RefreshedTest {
   }
 
   @Test
+  void aValueIsReleasedOnceItIsTooOldToBeShown() {
+    Integer old = 1_000;
+    value.get();
+    reading.complete(old);
+    clock.advanceMs(4_999);
+    value.releaseIfStale();
+    assertThat(value.latest()).contains(old);
+
+    clock.advanceMs(1);
+    value.releaseIfStale();
+    var second = value.get();
+    reading.complete(1_000);
+
+    assertThat(second.toCompletableFuture().join()).isEqualTo(old).isNotSameAs(old);
+  }
+
+  @Test
   void anEqualValueDoesNotReplaceTheOldOne() {
     Integer old = 1_000;
     value.get();

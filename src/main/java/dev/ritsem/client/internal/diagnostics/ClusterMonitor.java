@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -94,12 +95,13 @@ public final class ClusterMonitor {
     return reader.offsets(state, state.allPartitions(), ClusterReader.END);
   }
 
-  /** The names of all groups. */
-  public CompletionStage<GroupReader.Names> groupNames(ClusterState state) {
-    return groups.names(state);
+  /** The names of the wanted groups. */
+  public CompletionStage<GroupReader.Names> groupNames(
+      ClusterState state, Predicate<String> wanted) {
+    return groups.names(state, wanted);
   }
 
-  /** The lag of all groups, the largest first. */
+  /** The lag of all groups, the largest first. Joins a reading that is in progress. */
   public CompletionStage<GroupLags> groupLags(ClusterState state) {
     return groups.read(state);
   }

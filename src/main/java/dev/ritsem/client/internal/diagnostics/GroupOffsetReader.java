@@ -38,13 +38,7 @@ final class GroupOffsetReader {
 
   private final ClusterReader reader;
 
-  private final long partitionsMax;
-
-  /**
-   * @param partitionsMax of all groups together; beyond it, the widest ones are left out
-   */
-  GroupOffsetReader(ClusterReader reader, long partitionsMax) {
-    this.partitionsMax = partitionsMax;
+  GroupOffsetReader(ClusterReader reader) {
     this.reader = reader;
   }
 
@@ -83,7 +77,11 @@ final class GroupOffsetReader {
     }
   }
 
-  CompletionStage<Map<String, GroupOffsets>> read(ClusterState state, Collection<Listed> groups) {
+  /**
+   * @param partitionsMax of all groups together; beyond it, some groups are left out
+   */
+  CompletionStage<Map<String, GroupOffsets>> read(
+      ClusterState state, Collection<Listed> groups, long partitionsMax) {
     FittingOffsets found = new FittingOffsets(state, partitionsMax);
     Collection<List<Listed>> alike =
         groups.stream()

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.concurrent.SingleFlight;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
@@ -22,12 +23,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads how far the groups of a cluster are behind. Keeps the previous reading, from which follows
- * whether a group catches up. Thread-safe.
+ * whether a group catches up. Concurrent readings of all groups share one result. Thread-safe.
  */
 public final class GroupReader {
   /** Transactions and lags that are shorter are normal, and need no cause. */
@@ -36,29 +38,42 @@ public final class GroupReader {
   /** A partition of a group takes about this much during a reading. */
   private static final long BYTES_PER_PARTITION = 375;
 
-  private final ClusterReader reader;
+  /** The same for a group without its ID and partitions. */
+  private static final long BYTES_PER_GROUP = 1_000;
 
+  /** The reading, the previous reading and the trends may each have a copy of an ID, in UTF-16. */
+  private static final long ID_BYTES_PER_CHARACTER = 3L * Character.BYTES;
+
+  /** The same as {@link #BYTES_PER_GROUP} if only names are read. */
+  private static final long BYTES_PER_NAME = 250;
+
+  private final ClusterReader reader;
+  private final long bytesMax;
+  private final long partitionsMax;
+  private final SingleFlight<ClusterReader, GroupLags> ofAll = new SingleFlight<>();
   private final ListedGroups listing;
   private final GroupOffsetReader offsetReader;
   private final Clock clock;
   private final NextRecordReader unread;
   private final HoldingTransactions transactions;
 
-  /** By group. */
+  /** By group of the latest reading. */
   private final Map<String, LagTrend> trends = new ConcurrentHashMap<>();
 
   public GroupReader(ClusterReader reader, Clock clock) {
-    this(reader, clock, OperationLimit.LAG_READING.bytes() / BYTES_PER_PARTITION);
+    this(reader, clock, OperationLimit.LAG_READING.bytes(), Long.MAX_VALUE);
   }
 
   /**
-   * @param partitionsMax of all groups in one reading; beyond it, the widest have no lag
+   * @param bytesMax of one reading. Groups may take half, and their partitions take what is left.
+   * @param partitionsMax a further limit for the partitions of all groups
    */
-  GroupReader(ClusterReader reader, Clock clock, long partitionsMax) {
-
+  GroupReader(ClusterReader reader, Clock clock, long bytesMax, long partitionsMax) {
     this.reader = reader;
+    this.bytesMax = bytesMax;
+    this.partitionsMax = partitionsMax;
     this.listing = new ListedGroups(reader);
-    this.offsetReader = new GroupOffsetReader(reader, partitionsMax);
+    this.offsetReader = new GroupOffsetReader(reader);
     this.clock = clock;
     this.unread = new NextRecordReader(reader, clock);
     this.transactions = new HoldingTransactions(reader, clock);
@@ -66,7 +81,7 @@ public final class GroupReader {
 
   /** All groups, the one that is most behind first. */
   public CompletionStage<GroupLags> read(ClusterState state) {
-    return read(state, null, partitions -> reader.offsets(state, partitions, ClusterReader.END));
+    return readAll(state, partitions -> reader.offsets(state, partitions, ClusterReader.END));
   }
 
   /**
@@ -75,32 +90,38 @@ public final class GroupReader {
    * @param ends the end offsets of all partitions
    */
   public CompletionStage<GroupLags> read(ClusterState state, Map<TopicPartition, Long> ends) {
-    return read(state, null, partitions -> CompletableFuture.completedFuture(ends));
+    return readAll(state, partitions -> CompletableFuture.completedFuture(ends));
   }
 
   /** One group; none if it is not found, with the reasons why it may exist all the same. */
   public CompletionStage<GroupLags> read(ClusterState state, String group) {
-    return read(state, group, partitions -> reader.offsets(state, partitions, ClusterReader.END));
+    return read(
+        state, group::equals, partitions -> reader.offsets(state, partitions, ClusterReader.END));
   }
 
-  /**
-   * @param wanted a group; null for all
-   */
+  private CompletionStage<GroupLags> readAll(
+      ClusterState state,
+      Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
+    return ofAll.run(reader, () -> read(state, group -> true, ends));
+  }
+
   private CompletionStage<GroupLags> read(
       ClusterState state,
-      @Nullable String wanted,
+      Predicate<String> wanted,
       Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
     return listing
-        .read(state, wanted)
+        .read(
+            state,
+            wanted,
+            id -> BYTES_PER_GROUP + ID_BYTES_PER_CHARACTER * id.length(),
+            bytesMax / 2)
         .thenCompose(
             found -> {
               trends.keySet().retainAll(found.groups().keySet());
-              List<Listed> groups =
-                  found.groups().values().stream()
-                      .filter(one -> wanted == null || wanted.equals(one.group()))
-                      .toList();
+              Collection<Listed> groups = found.groups().values();
+              long fitting = (bytesMax - found.bytes()) / BYTES_PER_PARTITION;
               return offsetReader
-                  .read(state, groups)
+                  .read(state, groups, Math.min(partitionsMax, fitting))
                   .thenCompose(positions -> lags(state, groups, positions, ends))
                   .thenCompose(lags -> withRecords(state, lags))
                   .thenApply(
@@ -120,10 +141,14 @@ public final class GroupReader {
     public static final Names NONE = new Names(List.of(), List.of());
   }
 
-  /** The names of all groups. */
-  public CompletionStage<Names> names(ClusterState state) {
+  /** The names of the wanted groups. Other groups do not count against the limit. */
+  public CompletionStage<Names> names(ClusterState state, Predicate<String> wanted) {
     return listing
-        .read(state, null)
+        .read(
+            state,
+            wanted,
+            id -> BYTES_PER_NAME + (long) Character.BYTES * id.length(),
+            OperationLimit.LISTED_NAMES.bytes())
         .thenApply(found -> new Names(List.copyOf(found.groups().keySet()), found.missing()));
   }
 

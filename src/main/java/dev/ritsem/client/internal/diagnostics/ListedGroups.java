@@ -6,14 +6,17 @@ import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the groups of a cluster: each broker lists those that it coordinates. */
 final class ListedGroups {
@@ -36,41 +39,69 @@ final class ListedGroups {
     }
   }
 
-  /** The groups of the brokers that respond, and why there may be more. */
-  record Listing(Map<String, Listed> groups, List<String> missing) {}
+  /**
+   * The groups of the brokers that respond.
+   *
+   * @param missing why there may be more
+   * @param bytes what the groups count against the limit
+   */
+  record Listing(Map<String, Listed> groups, List<String> missing, long bytes) {}
 
   /**
-   * @param needed a group that is listed however long its ID is; null for none
+   * @param wanted other groups take no room
+   * @param bytesOf what a group with this ID costs the caller
+   * @param bytesMax for the groups of all brokers; a {@link GroupRoom} chooses those that fit
    */
-  CompletionStage<Listing> read(ClusterState state, @Nullable String needed) {
-    CompletionStage<Listing> all =
-        CompletableFuture.completedFuture(
-            new Listing(new HashMap<>(), new ArrayList<>(withoutCoordinator(state))));
+  CompletionStage<Listing> read(
+      ClusterState state, Predicate<String> wanted, ToLongFunction<String> bytesOf, long bytesMax) {
+    Map<String, Listed> listed = new ConcurrentHashMap<>();
+    AtomicInteger leftOut = new AtomicInteger();
+    GroupRoom room =
+        new GroupRoom(
+            bytesMax,
+            group -> {
+              listed.remove(group);
+              leftOut.incrementAndGet();
+            });
+    Consumer<Listed> add =
+        one -> {
+          listed.put(one.group(), one);
+          room.add(one.group(), bytesOf.applyAsLong(one.group()));
+        };
+    CompletionStage<List<String>> all =
+        CompletableFuture.completedFuture(new ArrayList<>(withoutCoordinator(state)));
     for (Broker broker : state.brokers().values()) {
       if (broker.up()) {
-        CompletionStage<Listing> listed =
+        // Each response is added when it arrives, so that none waits for a slow broker.
+        CompletionStage<List<String>> missing =
             reader
                 .partQueries()
                 .groupsAt(new BrokerId(broker.id()), Set.of(), Set.of())
-                .thenApply(groups -> listing(broker.id(), groups, needed))
+                .thenApply(groups -> addAll(broker.id(), groups, wanted, add))
                 .exceptionally(
                     failure ->
-                        new Listing(
-                            Map.of(),
-                            List.of(
-                                "node %s, which coordinates some groups: %s"
-                                    .formatted(broker.id(), ClusterReader.reason(failure)))));
+                        List.of(
+                            "node %s, which coordinates some groups: %s"
+                                .formatted(broker.id(), ClusterReader.reason(failure))));
         all =
             all.thenCombine(
-                listed,
+                missing,
                 (sum, more) -> {
-                  sum.groups().putAll(more.groups());
-                  sum.missing().addAll(more.missing());
+                  sum.addAll(more);
                   return sum;
                 });
       }
     }
-    return all;
+    return all.thenApply(
+        missing -> {
+          long bytes = room.trim();
+          if (leftOut.get() > 0) {
+            missing.add(
+                "all nodes: they are too many for this heap, so %s left out"
+                    .formatted(HealthRules.count(leftOut.get(), "is", "are")));
+          }
+          return new Listing(listed, missing, bytes);
+        });
   }
 
   /**
@@ -92,29 +123,28 @@ final class ListedGroups {
                 .formatted(HealthRules.list(partitions)));
   }
 
-  /** The groups with the longest IDs are left out first. */
-  private static Listing listing(int broker, List<ListedGroup> groups, @Nullable String needed) {
-    Map<String, Listed> listed = new HashMap<>();
+  /** Adds the groups of a broker, and returns why some are missing: the longest IDs go first. */
+  private static List<String> addAll(
+      int broker, List<ListedGroup> groups, Predicate<String> wanted, Consumer<Listed> add) {
     long characters = 0;
     int leftOut = 0;
     for (ListedGroup one :
         groups.stream()
+            .filter(group -> wanted.test(group.groupId()))
             .sorted(Comparator.comparingInt(group -> group.groupId().length()))
             .toList()) {
       String id = one.groupId();
       characters += id.length() > USUAL_ID_CHARACTERS_MAX ? id.length() : 0;
-      if (characters <= LONG_IDS_CHARACTERS_MAX || id.equals(needed)) {
-        listed.put(id, new Listed(id, one.groupState(), one.groupType(), broker));
+      if (characters <= LONG_IDS_CHARACTERS_MAX) {
+        add.accept(new Listed(id, one.groupState(), one.groupType(), broker));
       } else {
         leftOut++;
       }
     }
-    return new Listing(
-        listed,
-        leftOut == 0
-            ? List.of()
-            : List.of(
-                "node %s: it has too many with very long IDs, of which %s left out"
-                    .formatted(broker, HealthRules.count(leftOut, "is", "are"))));
+    return leftOut == 0
+        ? List.of()
+        : List.of(
+            "node %s: it has too many with very long IDs, of which %s left out"
+                .formatted(broker, HealthRules.count(leftOut, "is", "are")));
   }
 }

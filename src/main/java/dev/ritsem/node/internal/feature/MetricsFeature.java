@@ -69,7 +69,8 @@ public final class MetricsFeature implements Feature {
                 node.nodeId(),
                 IdleThreads.of("ritsem-metrics", 1),
                 node.memory()),
-            node.clock())
+            node.clock(),
+            task -> node.every(Duration.ofMinutes(1), task))
         .forEach(http::add);
     List<Path> directories = LogSettings.directories(node.settings());
     node.metrics()

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -45,9 +46,18 @@ final class ClusterMetrics {
   /** What kafka_exporter shows for a partition of which the group has committed nothing. */
   private static final long NEVER = -1;
 
+  /** Longer than the usual intervals between scrapes. */
+  private static final long UNUSED_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
   private final ClusterReader reader;
-  private final GroupReader groups;
+  private final Clock clock;
   private final MemberCounts members;
+
+  /** Remembers groups and the ages of their records from one scrape to the next. */
+  private volatile GroupReader groups;
+
+  /** When {@link #groups} was last used or replaced. */
+  private volatile long usedNanos;
 
   /** The reading in progress, which readers that come meanwhile share. */
   private final SingleFlight<ClusterReader, Reading> reading = new SingleFlight<>();
@@ -108,8 +118,18 @@ final class ClusterMetrics {
 
   ClusterMetrics(ClusterReader reader, Clock clock) {
     this.reader = reader;
-    this.groups = new GroupReader(reader, clock);
+    this.clock = clock;
     this.members = new MemberCounts(reader);
+    this.groups = new GroupReader(reader, clock);
+    this.usedNanos = clock.nanoTime();
+  }
+
+  /** Frees what is remembered of groups if the scrapes have stopped. */
+  void releaseIfUnused() {
+    if (clock.nanoTime() - usedNanos >= UNUSED_NANOS_MAX) {
+      groups = new GroupReader(reader, clock);
+      usedNanos = clock.nanoTime();
+    }
   }
 
   CompletionStage<Reading> read() {
@@ -117,6 +137,7 @@ final class ClusterMetrics {
   }
 
   private CompletionStage<Reading> read(ClusterState state) {
+    usedNanos = clock.nanoTime();
     List<TopicPartition> all = state.allPartitions();
     CompletionStage<Map<TopicPartition, Long>> newest =
         reader.offsets(state, all, ClusterReader.END);

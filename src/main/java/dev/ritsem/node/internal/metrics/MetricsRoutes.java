@@ -7,15 +7,22 @@ import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** The paths that Prometheus scrapes: one on each node, and one on a single node. */
 public final class MetricsRoutes {
   private MetricsRoutes() {}
 
-  /** The paths of a node that can read the whole cluster. */
-  public static List<HttpRoute> of(Metrics metrics, ClusterReader reader, Clock clock) {
+  /**
+   * The paths of a node that can read the whole cluster.
+   *
+   * @param periodically repeats the task that releases stale readings
+   */
+  public static List<HttpRoute> of(
+      Metrics metrics, ClusterReader reader, Clock clock, Consumer<Runnable> periodically) {
     ClusterMetrics cluster = new ClusterMetrics(reader, clock);
+    periodically.accept(cluster::releaseIfUnused);
     return List.of(
         HttpRoute.get("/metrics", "Returns this node's metrics in Prometheus text format.")
             .needs(AclOperation.DESCRIBE)

@@ -41,7 +41,7 @@ public final class FindCommand extends DiagnosticCommand {
     ClusterState state = cluster.state();
     GroupReader.Names groups =
         kind == null || kind.equals("group")
-            ? cluster.await(cluster.monitor().groupNames(state))
+            ? cluster.await(cluster.monitor().groupNames(state, group -> true))
             : GroupReader.Names.NONE;
     groups.missing().forEach(reason -> err().println("Could not list the groups of " + reason));
     List<SearchResult> hits =

@@ -11,6 +11,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.testing.ManualClock;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,6 +83,86 @@ class GroupReaderTest {
   }
 
   @Test
+  void manyNarrowGroupsOfOnePrefixLeaveRoomForAWideGroupOfAnother() {
+    IntStream.range(0, 1_000).forEach(i -> commit("greedy-" + i, "narrow", 1, END));
+    commit("billing", "wide", WIDE_PARTITIONS, END);
+
+    assertThat(read(100).join().groups().stream().filter(one -> one.lag() != null))
+        .extracting(GroupLag::group)
+        .hasSize(100 - WIDE_PARTITIONS + 1)
+        .contains("billing");
+  }
+
+  @Test
+  void theGroupsOfAllBrokersShareTheLimitByPrefix() {
+    List<List<String>> byBroker =
+        List.of(
+            IntStream.range(0, 500).mapToObj(i -> "a " + i).toList(),
+            IntStream.range(0, 10).mapToObj(i -> "billing-and-invoices-" + i).toList(),
+            IntStream.range(500, 1_000).mapToObj(i -> "a " + i).toList());
+    TreeMap<Integer, Broker> brokers = new TreeMap<>();
+    IntStream.range(0, 3).forEach(id -> brokers.put(id, new Broker(id, "node", 1, null, true)));
+    ClusterState state = new ClusterState("c", 1, brokers, STATE.topics(), List.of(), List.of());
+    byBroker.forEach(ids -> ids.forEach(id -> commit(id, "wide", WIDE_PARTITIONS, END)));
+    ClusterReader three =
+        new ClusterReader(
+            (broker, api, request, version) ->
+                api == ApiKeys.LIST_GROUPS
+                    ? CompletableFuture.completedFuture(listing(byBroker.get(broker.value())))
+                    : respond(api, request),
+            new BrokerId(1),
+            Runnable::run);
+    GroupReader reader = new GroupReader(three, clock, 200_000, Long.MAX_VALUE);
+    Map<TopicPartition, Long> ends =
+        state.allPartitions().stream().collect(Collectors.toMap(one -> one, one -> END));
+
+    GroupLags all = reader.read(state, ends).toCompletableFuture().join();
+
+    assertThat(all.groups()).hasSizeBetween(90, 100);
+    assertThat(all.missing())
+        .containsExactly(
+            "all nodes: they are too many for this heap, so %s are left out"
+                .formatted(1_010 - all.groups().size()));
+    assertThat(all.groups().stream().filter(one -> one.lag() != null).map(GroupLag::group))
+        .as("with the room that the groups leave for partitions")
+        .hasSize(100_000 / 375 / WIDE_PARTITIONS)
+        .containsAnyElementsOf(byBroker.get(1));
+    assertThat(all.groups()).extracting(GroupLag::group).containsAll(byBroker.get(1));
+    GroupLags single = reader.read(state, "a 999").toCompletableFuture().join();
+    assertThat(single.groups()).hasSize(1);
+    assertThat(single.missing()).isEmpty();
+  }
+
+  @Test
+  void idsMayBePrefixesOfEachOther() {
+    IntStream.range(0, 700).forEach(i -> commit("a".repeat(i), "narrow", 1, END));
+
+    assertThat(read(600).join().groups()).filteredOn(one -> one.lag() != null).hasSize(600);
+  }
+
+  private static ApiMessage listing(Collection<String> ids) {
+    return new ListGroupsResponseData()
+        .setGroups(
+            ids.stream()
+                .map(id -> new ListedGroup().setGroupId(id).setGroupType("consumer"))
+                .toList());
+  }
+
+  @Test
+  void concurrentReadingsOfAllGroupsAreOne() {
+    commit("billing", "narrow", 1, 0);
+    Map<TopicPartition, Long> ends = Map.of(new TopicPartition("narrow", 0), END);
+    GroupReader reader = new GroupReader(cluster, clock);
+
+    var first = reader.read(STATE, ends).toCompletableFuture();
+    var second = reader.read(STATE, ends).toCompletableFuture();
+
+    assertThat(fetches).hasSize(1);
+    fetches.get(0).complete(new FetchResponseData());
+    assertThat(second.join()).isSameAs(first.join());
+  }
+
+  @Test
   void aSingleGroupIsReadHoweverWideItIs() {
     commit("wide", "wide", WIDE_PARTITIONS, END);
 
@@ -102,7 +183,7 @@ class GroupReaderTest {
     Map<TopicPartition, Long> ends = Map.of(new TopicPartition("narrow", 0), END);
 
     List<GroupLag> lags =
-        new GroupReader(full, clock, 1_000).read(STATE, ends).toCompletableFuture().join().groups();
+        new GroupReader(full, clock).read(STATE, ends).toCompletableFuture().join().groups();
 
     assertThat(new MemberCounts(full).count(lags))
         .isCompletedWithValue(Map.of("a", 0, "b", 0, "c", 0));
@@ -288,7 +369,9 @@ class GroupReaderTest {
   private CompletableFuture<GroupLags> read(long partitionsMax) {
     Map<TopicPartition, Long> ends =
         STATE.allPartitions().stream().collect(Collectors.toMap(one -> one, one -> END));
-    return new GroupReader(cluster, clock, partitionsMax).read(STATE, ends).toCompletableFuture();
+    return new GroupReader(cluster, clock, Long.MAX_VALUE, partitionsMax)
+        .read(STATE, ends)
+        .toCompletableFuture();
   }
 
   static Topic topic(String name, int partitions) {
@@ -327,12 +410,7 @@ class GroupReaderTest {
     }
     return CompletableFuture.completedFuture(
         switch (api) {
-          case LIST_GROUPS ->
-              new ListGroupsResponseData()
-                  .setGroups(
-                      groups.keySet().stream()
-                          .map(id -> new ListedGroup().setGroupId(id).setGroupType("consumer"))
-                          .toList());
+          case LIST_GROUPS -> listing(groups.keySet());
           case OFFSET_FETCH ->
               new OffsetFetchResponseData()
                   .setGroups(

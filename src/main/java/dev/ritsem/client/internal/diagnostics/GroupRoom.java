@@ -1,0 +1,116 @@
+package dev.ritsem.client.internal.diagnostics;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Limited room for groups of different sizes, which may arrive in any order. If they do not fit,
+ * the prefixes of their IDs share half of the room: wherever IDs part, each branch gets an equal
+ * amount. So a user whose ACLs confine it to a prefix cannot displace the groups of other users.
+ * The smallest groups get the rest, and one group always stays. Thread-safe.
+ */
+final class GroupRoom {
+  /**
+   * The room is exceeded by this part before groups are left out, so that they are rarely sorted.
+   */
+  private static final int SLACK_PART = 8;
+
+  private final long room;
+  private final Consumer<String> leaveOut;
+  private final Map<String, Long> sizes = new ConcurrentHashMap<>();
+
+  /** The sum of {@link #sizes}. */
+  private final AtomicLong used = new AtomicLong();
+
+  private record Sized(String group, long size) {}
+
+  /** Groups with a common prefix, ordered by ID, and the sum of their sizes. */
+  private record Branch(List<Sized> groups, long size) {
+    static Branch of(List<Sized> groups) {
+      return new Branch(groups, groups.stream().mapToLong(Sized::size).sum());
+    }
+  }
+
+  /**
+   * @param leaveOut is told each group that loses its place
+   */
+  GroupRoom(long room, Consumer<String> leaveOut) {
+    this.room = room;
+    this.leaveOut = leaveOut;
+  }
+
+  /** Adds a group, unless it is there already. Call {@link #trim} after the last one. */
+  void add(String group, long size) {
+    if (sizes.putIfAbsent(group, size) == null && used.addAndGet(size) > room + room / SLACK_PART) {
+      trim();
+    }
+  }
+
+  /** Leaves out the groups that do not fit, and returns the size of the others. */
+  long trim() {
+    if (used.get() > room) {
+      List<Sized> all = new ArrayList<>();
+      sizes.forEach((group, size) -> all.add(new Sized(group, size)));
+      all.sort(Comparator.comparing(Sized::group));
+      Set<String> kept = new HashSet<>();
+      long left = room - share(Branch.of(all), room / 2, kept);
+      all.sort(Comparator.comparingLong(Sized::size));
+      for (Sized one : all) {
+        if (one.size() <= left || kept.isEmpty()) {
+          left -= kept.add(one.group()) ? one.size() : 0;
+        } else if (!kept.contains(one.group()) && sizes.remove(one.group(), one.size())) {
+          used.addAndGet(-one.size());
+          leaveOut.accept(one.group());
+        }
+      }
+    }
+    return used.get();
+  }
+
+  /** Adds the groups that fit into a share to {@code kept}, and returns their size. */
+  private static long share(Branch prefix, long share, Set<String> kept) {
+    if (prefix.size() <= share) {
+      prefix.groups().forEach(one -> kept.add(one.group()));
+      return prefix.size();
+    }
+    if (prefix.groups().size() == 1) {
+      return 0;
+    }
+    // The smallest first, so that the larger branches get what it does not need.
+    List<Branch> branches = branches(prefix.groups());
+    branches.sort(Comparator.comparingLong(Branch::size));
+    long taken = 0;
+    for (int i = 0; i < branches.size(); i++) {
+      taken += share(branches.get(i), (share - taken) / (branches.size() - i), kept);
+    }
+    return taken;
+  }
+
+  /** Splits at least two groups, ordered by ID, at the first character in which IDs differ. */
+  private static List<Branch> branches(List<Sized> groups) {
+    int shared =
+        Arrays.mismatch(
+            groups.get(0).group().toCharArray(),
+            groups.get(groups.size() - 1).group().toCharArray());
+    List<Branch> branches = new ArrayList<>();
+    int from = 0;
+    for (int i = 1; i <= groups.size(); i++) {
+      String first = groups.get(from).group();
+      if (i == groups.size()
+          || first.length() == shared
+          || first.charAt(shared) != groups.get(i).group().charAt(shared)) {
+        branches.add(Branch.of(groups.subList(from, i)));
+        from = i;
+      }
+    }
+    return branches;
+  }
+}

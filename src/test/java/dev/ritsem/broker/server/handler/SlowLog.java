@@ -85,6 +85,10 @@ public final class SlowLog {
     return () -> waiting.remove(listener);
   }
 
+  public int waiterCount() {
+    return waiting.size();
+  }
+
   public void nextLeaderEpoch() {
     laterEpochs++;
   }

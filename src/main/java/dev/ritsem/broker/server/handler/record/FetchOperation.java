@@ -100,6 +100,9 @@ final class FetchOperation implements Runnable {
   private @Nullable ScheduledFuture<?> deadline;
   private boolean ended;
 
+  /** Whether the connection was lost when the last reading began. */
+  private boolean isLost;
+
   /** What the last reading found. */
   private long bytesRead;
 
@@ -162,7 +165,15 @@ final class FetchOperation implements Runnable {
   }
 
   private void inTurn(Runnable reading) {
-    turns.take(() -> RequestTask.guard(reply, reading, this::giveUp));
+    turns.take(() -> RequestTask.guard(reply, () -> unlessEnded(reading), this::giveUp));
+  }
+
+  private void unlessEnded(Runnable reading) {
+    // First, because an evicted connection closes when it is asked, which ends this request.
+    isLost = context.connection().isLost();
+    if (!ended) {
+      reading.run();
+    }
   }
 
   private void giveUp() {
@@ -314,7 +325,7 @@ final class FetchOperation implements Runnable {
     abortedRead = 0;
     answerAtOnce = false;
     // A request that has waited for its turn may have no receiver any more.
-    isTimeUp = context.connection().isLost();
+    isTimeUp = isLost;
     for (int i = 0; i < found.length; i++) {
       FetchedPartition wanted = fetch.partitions().get(i);
       PartitionData part = new PartitionData().setPartitionIndex(wanted.key().partition());

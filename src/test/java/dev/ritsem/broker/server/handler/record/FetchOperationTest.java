@@ -361,6 +361,32 @@ class FetchOperationTest {
     return HandlerCalls.start(slowHandler, 12, request, loop.connection(connection)).sent();
   }
 
+  /** An evicted connection closes when it is asked whether it is lost. */
+  @Test
+  void aFetchThatEndsAsItsReadingBeginsReadsNothing() {
+    ClosableConnection real = new ClosableConnection();
+    AtomicInteger readings = new AtomicInteger();
+    Connection evicted =
+        Replaced.methods(
+            Connection.class,
+            real,
+            Map.of(
+                "isLost",
+                all -> {
+                  if (readings.incrementAndGet() > 1) {
+                    real.close();
+                  }
+                  return readings.get() > 1;
+                }));
+    CompletableFuture<ApiMessage> response = fetchSlowly(1, 1, evicted);
+    slowLog.append(Compression.NONE, 1);
+
+    loop.runTasks();
+
+    assertThat(response).isCompleted();
+    assertThat(slowLog.waiterCount()).isZero();
+  }
+
   @Test
   void theUsersOfAnotherNodeTakeTurnsSeparately() {
     Connection node = loop.connection();

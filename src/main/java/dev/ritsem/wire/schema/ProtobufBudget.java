@@ -264,8 +264,9 @@ final class ProtobufBudget {
   private static long sizeOfDefaults(Descriptor entry) {
     long size = 0;
     for (FieldDescriptor field : entry.getFields()) {
-      boolean isMessage = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-      size += isMessage ? sizeOf(field.getMessageType()) : SCALAR_BYTES;
+      if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+        size += sizeOf(field.getMessageType());
+      }
     }
     return size;
   }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -256,7 +257,7 @@ public final class FairExecutor {
   }
 
   /** Topics count together by the prefixes of their names. */
-  private synchronized TreeSet<Place> placesOfBusiest() {
+  private synchronized SortedSet<Place> placesOfBusiest() {
     PrefixTurns<TreeSet<Place>> ofTopics = new PrefixTurns<>();
     waiting.forEach(
         (owner, places) -> {

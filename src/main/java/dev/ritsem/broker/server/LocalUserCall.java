@@ -26,7 +26,7 @@ public final class LocalUserCall implements Connection, Reply {
   private final Reply reply;
   private final SharedBudget<String>.Claim claim;
 
-  /** Used on the event loop, like the next. */
+  /** Used only on the event loop, as is {@link #isLost}. */
   private final List<Runnable> closeListeners = new ArrayList<>(0);
 
   private boolean isLost;

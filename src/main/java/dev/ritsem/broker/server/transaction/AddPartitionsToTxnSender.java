@@ -180,7 +180,10 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
     return partitions;
   }
 
-  /** Adds the answer for a further piece. After an error of the whole transaction, it is that. */
+  /**
+   * Adds the answer for a further piece. An error of the whole transaction applies to it without
+   * asking.
+   */
   private CompletionStage<Map<TopicPartition, ErrorCode>> askNext(
       Question question, Map<TopicPartition, ErrorCode> known) {
     for (ErrorCode error : known.values()) {

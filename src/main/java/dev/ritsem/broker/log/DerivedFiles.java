@@ -12,6 +12,7 @@ import dev.ritsem.broker.log.read.LogHistory;
 import dev.ritsem.broker.log.read.PublishedView;
 import dev.ritsem.broker.log.recovery.ProducerReplay;
 import dev.ritsem.broker.log.recovery.ProducerSnapshots;
+import dev.ritsem.broker.log.recovery.ReplayTurn;
 import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.broker.log.segment.SegmentHealth;
 import dev.ritsem.broker.log.segment.SegmentIndexer;
@@ -20,7 +21,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -151,10 +151,14 @@ public final class DerivedFiles {
   private void rebuildTransactionIndex(PublishedView view, int index) throws IOException {
     Segment segment = view.segments().get(index);
     List<AbortedTransaction> aborted = new ArrayList<>();
-    long firstDamaged =
-        replay(view, index, new ProducerStates(log.id().topicPartition()), segment.baseOffset())
-            .indexingInto((same, transaction) -> aborted.add(transaction))
-            .upTo(view.endOffsetOf(index), snapshots().offsets());
+    long firstDamaged;
+    try (ReplayTurn turn = new ReplayTurn()) {
+      ProducerStates producers = new ProducerStates(log.id().topicPartition());
+      firstDamaged =
+          replay(view, index, producers, turn, segment.baseOffset())
+              .indexingInto((same, transaction) -> aborted.add(transaction))
+              .upTo(view.endOffsetOf(index), snapshots().offsets());
+    }
     // Damaged batches may be markers. After their repair the log is opened again.
     if (firstDamaged == LogManifest.NO_REPLAY) {
       segment.transactionIndex().replace(aborted);
@@ -164,11 +168,16 @@ public final class DerivedFiles {
   }
 
   private ProducerReplay replay(
-      PublishedView view, int lastIndex, ProducerStates producers, long indexFrom) {
+      PublishedView view,
+      int lastIndex,
+      ProducerStates producers,
+      ReplayTurn turn,
+      long indexFrom) {
     LogHistory history = new LogHistory(view.segments().subList(0, lastIndex + 1), view.epochs());
     return new ProducerReplay(
         snapshots(),
         producers,
+        turn,
         history,
         log.config(),
         log.integrity().durableLogStartOffset(),
@@ -213,16 +222,16 @@ public final class DerivedFiles {
     if (offset == 0 || health.isRemoved()) {
       return false;
     }
-    List<ProducerState> original = snapshots().readOriginal(offset, history);
-    List<ProducerState> copy = snapshots().readCopy(offset, history);
-    if (original == null && copy == null) {
+    boolean hasOriginal = snapshots().hasOriginal(offset, history);
+    boolean hasCopy = snapshots().hasCopy(offset, history);
+    if (!hasOriginal && !hasCopy) {
       health.lostSnapshot();
-    } else if (original == null) {
+    } else if (!hasOriginal) {
       LOG.info("{} is damaged or missing; restoring it from its copy", snapshots().at(offset));
-      snapshots().writeDurably(offset, history, Objects.requireNonNull(copy));
+      snapshots().restoreOriginal(offset);
       return true;
-    } else if (copy == null) {
-      snapshots().writeCopy(offset, history, original);
+    } else if (!hasCopy) {
+      snapshots().copyOriginal(offset);
     }
     return false;
   }
@@ -255,9 +264,8 @@ public final class DerivedFiles {
     if (view.lacksRemoteProducers() || isAwaited) {
       return false;
     }
-    List<ProducerState> producers = snapshots().readOriginal(offset, view.history());
-    if (producers != null) {
-      tryToCopy(offset, view.history(), producers);
+    if (isIntact(view, offset)) {
+      tryToCopy(offset);
     } else if (awaitedSnapshot != offset) {
       awaitedSnapshot = offset;
       distrust(segment);
@@ -267,9 +275,9 @@ public final class DerivedFiles {
   }
 
   /** Retention must also work on a full disk. */
-  private void tryToCopy(long offset, LogHistory history, List<ProducerState> producers) {
+  private void tryToCopy(long offset) {
     try {
-      snapshots().writeCopy(offset, history, producers);
+      snapshots().copyOriginal(offset);
     } catch (IOException e) {
       LOG.warn(
           "{} cannot be copied ({}); the next scrub tries again",
@@ -297,12 +305,14 @@ public final class DerivedFiles {
         throw new NoSuchFileException(snapshots().at(offset).toString());
       }
       LOG.info("{} is damaged or missing; rebuilding it from the records", snapshots().at(offset));
-      ProducerStates producers = new ProducerStates(log.id().topicPartition());
-      long firstDamaged =
-          replay(view, view.floor(offset - 1), producers, Long.MAX_VALUE)
-              .upTo(offset, snapshots().offsets());
-      log.integrity().replayedAcross(firstDamaged);
-      snapshots().writeDurably(offset, view.history(), producers.all());
+      try (ReplayTurn turn = new ReplayTurn()) {
+        ProducerStates producers = new ProducerStates(log.id().topicPartition());
+        long firstDamaged =
+            replay(view, view.floor(offset - 1), producers, turn, Long.MAX_VALUE)
+                .upTo(offset, snapshots().offsets());
+        log.integrity().replayedAcross(firstDamaged);
+        snapshots().writeDurably(offset, view.history(), producers.all());
+      }
     }
   }
 

@@ -118,7 +118,7 @@ public final class LogCleaning {
       }
       chain.replace(sources, cleaned.segment(), log.config(), log.nowMs());
       for (Segment source : sources.subList(1, sources.size())) {
-        snapshots.remove(source.baseOffset());
+        snapshots.removeWithSegment(source.baseOffset(), chain.list());
       }
     } catch (IOException e) {
       throw log.breakDown("a cleaned segment was only partially swapped in", e);

@@ -88,7 +88,7 @@ final class LogRetention {
     log.publish();
     for (Segment segment : removed) {
       chain.markDeleted(segment, log.config(), nowMs);
-      snapshots.remove(segment.baseOffset());
+      snapshots.removeWithSegment(segment.baseOffset(), chain.list());
     }
   }
 

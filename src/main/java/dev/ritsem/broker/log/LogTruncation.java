@@ -11,6 +11,7 @@ import dev.ritsem.broker.log.read.PublishedView;
 import dev.ritsem.broker.log.read.VerifiedPrefetch;
 import dev.ritsem.broker.log.recovery.ProducerReplay;
 import dev.ritsem.broker.log.recovery.ProducerSnapshots;
+import dev.ritsem.broker.log.recovery.ReplayTurn;
 import dev.ritsem.broker.log.segment.GapMark;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -133,9 +134,12 @@ final class LogTruncation {
   /** See {@link Log#truncateFullyAndStartAt(RemoteStart)}. */
   void restartAt(RemoteStart start) {
     LeaderEpochs known = start.epochs();
-    List<ProducerState> remote = start.producers();
     long offset = start.startOffset();
-    truncate(log.logStartOffset(), start.logStartOffset(), () -> empty(offset, known, remote));
+    try (ReplayTurn turn = new ReplayTurn()) {
+      turn.awaitFor(start.producerCount());
+      List<ProducerState> remote = start.producers();
+      truncate(log.logStartOffset(), start.logStartOffset(), () -> empty(offset, known, remote));
+    }
     // Only committed records are copied.
     log.advanceHighWatermark(offset);
   }
@@ -245,11 +249,12 @@ final class LogTruncation {
                 .anyMatch(one -> one.health().damageFrom(logStartOffset) != null);
     NavigableSet<Long> usable =
         new TreeSet<>(snapshots.offsets().headSet(hasDamage ? replayFrom : endOffset, true));
-    long firstDamaged =
-        new ProducerReplay(
-                snapshots, producers, history, log.config(), logStartOffset, Long.MAX_VALUE)
-            .upTo(endOffset, usable);
-    log.integrity().replayedAcross(firstDamaged);
-    producers.expireAgain(log.nowMs(), log.config().producerIdExpirationMs(), known);
+    try (ReplayTurn turn = new ReplayTurn()) {
+      ProducerReplay replay =
+          new ProducerReplay(
+              snapshots, producers, turn, history, log.config(), logStartOffset, Long.MAX_VALUE);
+      log.integrity().replayedAcross(replay.upTo(endOffset, usable));
+      replay.expireAgain(log.nowMs(), known);
+    }
   }
 }

@@ -48,21 +48,33 @@ public record RemoteStart(long logStartOffset, long startOffset, ByteBuffer stat
         || epochs().entries().stream().anyMatch(entry -> entry.startOffset() > startOffset)) {
       throw damaged("it begins at offset %s, after its end".formatted(startOffset));
     }
-    List<ProducerState> unused = producers();
+    int unused = producerCount();
   }
 
   LeaderEpochs epochs() {
     return read(state.duplicate());
   }
 
-  List<ProducerState> producers() {
-    ByteBuffer rest = state.duplicate();
-    LeaderEpochs unused = read(rest);
+  int producerCount() {
     try {
-      return ProducerSnapshotFile.read(rest.slice(), SNAPSHOT, startOffset);
+      return ProducerSnapshotFile.verify(snapshot(), SNAPSHOT, startOffset);
     } catch (CorruptFileException e) {
       throw damaged(String.valueOf(e.getMessage()));
     }
+  }
+
+  List<ProducerState> producers() {
+    try {
+      return ProducerSnapshotFile.read(snapshot(), SNAPSHOT, startOffset);
+    } catch (CorruptFileException e) {
+      throw damaged(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private ByteBuffer snapshot() {
+    ByteBuffer rest = state.duplicate();
+    LeaderEpochs unused = read(rest);
+    return rest.slice();
   }
 
   private static LeaderEpochs read(ByteBuffer state) {

@@ -12,13 +12,11 @@ import java.nio.file.Path;
  * only for content that was {@link #force forced}.
  */
 public final class AtomicFile {
+  private static final int PIECE_BYTES = 32 << 10;
+
   /** Writes without waiting for the disk: for content that can be made again, or forced later. */
   public static void replace(Disk disk, Path file, ByteBuffer content) throws IOException {
-    Path temporary = LogFileNames.withSuffix(file, LogFileNames.TEMPORARY);
-    try (DiskFile target = Removal.openEmpty(disk, temporary)) {
-      target.write(content, 0);
-    }
-    Removal.rename(disk, temporary, file);
+    write(disk, file, target -> target.write(content, 0), /* isDurable= */ false);
   }
 
   public static void replace(Disk disk, Path file, String content) throws IOException {
@@ -32,14 +30,38 @@ public final class AtomicFile {
 
   /** Writes and waits until content and name survive a crash of the machine. */
   public static void replaceDurably(Disk disk, Path file, ByteBuffer content) throws IOException {
+    write(disk, file, target -> target.write(content, 0), /* isDurable= */ true);
+  }
+
+  /** Replaces a file by the content of another one, piece by piece. */
+  public static void copy(Disk disk, DiskFile source, Path file, boolean isDurable)
+      throws IOException {
+    Content pieces =
+        target -> {
+          ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+          for (long at = 0; source.read(piece.clear(), at) > 0; at += piece.limit()) {
+            target.write(piece.flip(), at);
+          }
+        };
+    write(disk, file, pieces, isDurable);
+  }
+
+  private interface Content {
+    void writeTo(DiskFile target) throws IOException;
+  }
+
+  private static void write(Disk disk, Path file, Content content, boolean isDurable)
+      throws IOException {
     Path temporary = LogFileNames.withSuffix(file, LogFileNames.TEMPORARY);
     try (DiskFile target = Removal.openEmpty(disk, temporary)) {
-      target.write(content, 0);
-      target.force();
+      content.writeTo(target);
+      if (isDurable) {
+        target.force();
+      }
     }
     Removal.rename(disk, temporary, file);
     Path directory = file.getParent();
-    if (directory != null) {
+    if (isDurable && directory != null) {
       disk.forceDirectory(directory);
     }
   }

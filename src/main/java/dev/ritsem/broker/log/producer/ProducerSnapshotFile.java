@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
@@ -114,32 +115,82 @@ public final class ProducerSnapshotFile {
    */
   public static List<ProducerState> read(ByteBuffer content, Path file, long offset)
       throws CorruptFileException {
-    return read(content, file, offset, stored -> true);
-  }
-
-  /** Like {@link #read(ByteBuffer, Path, long)}, and refuses the snapshot of other records. */
-  public static List<ProducerState> read(
-      ByteBuffer content, Path file, long offset, Origin expected) throws CorruptFileException {
-    return read(content, file, offset, expected::admits);
-  }
-
-  private static List<ProducerState> read(
-      ByteBuffer content, Path file, long offset, Predicate<Origin> isExpected)
-      throws CorruptFileException {
-    if (!isSound(content)) {
-      throw new CorruptFileException(file, "unknown version or checksum mismatch");
-    }
-    int count = content.getInt(CHECKED_FROM);
-    int size = content.limit();
-    ByteBuffer end = content.slice(Math.max(0, size - ORIGIN_BYTES), Math.min(size, ORIGIN_BYTES));
-    content.limit((int) endOfBatches(count, size, end, file, offset, isExpected));
+    Extent extent = check(content, file, offset);
     content.position(PRODUCERS_AT);
+    Pieces<CorruptFileException> whole = bytes -> content;
+    return decode(extent, file, whole);
+  }
+
+  /**
+   * Reads a snapshot piece by piece, and refuses that of other records. Blocks.
+   *
+   * @param beforeDecoding gets the number of producers
+   */
+  public static List<ProducerState> read(
+      DiskFile open, Path file, long offset, Origin expected, IntConsumer beforeDecoding)
+      throws IOException {
+    Extent extent = check(open, file, offset, expected);
+    beforeDecoding.accept(extent.producers());
+    return decode(extent, file, new FilePieces(open, file));
+  }
+
+  /**
+   * Checks the content of a snapshot without decoding it.
+   *
+   * @return the number of producers
+   */
+  public static int verify(ByteBuffer content, Path file, long offset) throws CorruptFileException {
+    return check(content, file, offset).producers();
+  }
+
+  /** Checks a snapshot piece by piece, without decoding it. Blocks. */
+  public static void verify(DiskFile open, Path file, long offset, Origin expected)
+      throws IOException {
+    Extent unused = check(open, file, offset, expected);
+  }
+
+  /** How many entries of each kind a snapshot has. */
+  private record Extent(int producers, long batches) {}
+
+  /** The entries of a snapshot, in order. */
+  private interface Pieces<E extends IOException> {
+    /** A buffer that has at least so many of the next bytes. */
+    ByteBuffer next(int bytes) throws E;
+  }
+
+  private static final class FilePieces implements Pieces<IOException> {
+    private final DiskFile open;
+    private final Path file;
+    private final ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES).limit(0);
+    private long position = PRODUCERS_AT;
+
+    FilePieces(DiskFile open, Path file) {
+      this.open = open;
+      this.file = file;
+    }
+
+    @Override
+    public ByteBuffer next(int bytes) throws IOException {
+      if (piece.remaining() < bytes) {
+        position += open.read(piece.compact(), position);
+        if (piece.flip().remaining() < bytes) {
+          throw new CorruptFileException(file, "it was cut while it was read");
+        }
+      }
+      return piece;
+    }
+  }
+
+  private static <E extends IOException> List<ProducerState> decode(
+      Extent extent, Path file, Pieces<E> pieces) throws E, CorruptFileException {
+    int count = extent.producers();
     List<ProducerState> producers = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      producers.add(readProducer(content));
+      producers.add(readProducer(pieces.next(PRODUCER_BYTES)));
     }
-    while (content.hasRemaining()) {
-      int number = content.getInt();
+    for (long i = 0; i < extent.batches(); i++) {
+      ByteBuffer batch = pieces.next(BATCH_BYTES);
+      int number = batch.getInt();
       if (number < 0 || number >= count) {
         throw new CorruptFileException(
             file,
@@ -147,16 +198,22 @@ public final class ProducerSnapshotFile {
       }
       producers
           .get(number)
-          .restoreEarlier(content.getInt(), content.getLong(), content.getInt(), content.getLong());
+          .restoreEarlier(batch.getInt(), batch.getLong(), batch.getInt(), batch.getLong());
     }
     return producers;
   }
 
-  /**
-   * Checks a snapshot like {@link #read(ByteBuffer, Path, long, Origin)}, piece by piece and
-   * without decoding its producers. Blocks.
-   */
-  public static void verify(DiskFile open, Path file, long offset, Origin expected)
+  private static Extent check(ByteBuffer content, Path file, long offset)
+      throws CorruptFileException {
+    if (!isSound(content)) {
+      throw new CorruptFileException(file, "unknown version or checksum mismatch");
+    }
+    int size = content.limit();
+    ByteBuffer end = content.slice(Math.max(0, size - ORIGIN_BYTES), Math.min(size, ORIGIN_BYTES));
+    return extent(content.getInt(CHECKED_FROM), size, end, file, offset, stored -> true);
+  }
+
+  private static Extent check(DiskFile open, Path file, long offset, Origin expected)
       throws IOException {
     long size = open.size();
     ByteBuffer start = ByteBuffer.allocate(PRODUCERS_AT);
@@ -167,8 +224,7 @@ public final class ProducerSnapshotFile {
     }
     ByteBuffer end = ByteBuffer.allocate(ORIGIN_BYTES);
     open.read(end, Math.max(0, size - ORIGIN_BYTES));
-    long unused =
-        endOfBatches(start.getInt(CHECKED_FROM), size, end, file, offset, expected::admits);
+    return extent(start.getInt(CHECKED_FROM), size, end, file, offset, expected::admits);
   }
 
   /**
@@ -176,7 +232,7 @@ public final class ProducerSnapshotFile {
    *
    * @param end its last bytes
    */
-  private static long endOfBatches(
+  private static Extent extent(
       int count, long size, ByteBuffer end, Path file, long offset, Predicate<Origin> isExpected)
       throws CorruptFileException {
     long rest = size - PRODUCERS_AT - (long) count * PRODUCER_BYTES;
@@ -185,8 +241,9 @@ public final class ProducerSnapshotFile {
       throw new CorruptFileException(
           file, "its size does not match the producer count of " + count);
     }
+    Extent extent = new Extent(count, rest / BATCH_BYTES);
     if (!hasOrigin) {
-      return size;
+      return extent;
     }
     long storedOffset = end.getLong(ORIGIN_BYTES - Long.BYTES);
     if (storedOffset != offset) {
@@ -195,7 +252,7 @@ public final class ProducerSnapshotFile {
     if (!isExpected.test(new Origin(end.getInt(0), end.getInt(Integer.BYTES)))) {
       throw new CorruptFileException(file, "it describes truncated records, or another partition");
     }
-    return size - ORIGIN_BYTES;
+    return extent;
   }
 
   /** Whether the content of a file is complete and unchanged. */

@@ -493,11 +493,14 @@ public final class ProducerStates {
    *
    * @param known the producers before the replay. They stay, because one that copies old records
    *     looks idle, and may be about to repeat a batch
+   * @param oldBefore producers have {@linkplain #expireEarly expired early} by this offset. Those
+   *     without records stay, because they may have come after it
    */
-  public void expireAgain(long nowMs, long expirationMs, Set<Long> known) {
+  public void expireAgain(long nowMs, long expirationMs, Set<Long> known, long oldBefore) {
     removeIf(
         producer ->
-            nowMs - producer.lastTimestamp() >= expirationMs
+            (nowMs - producer.lastTimestamp() >= expirationMs
+                    || (producer.batchCount() > 0 && isIdleForAnHour(producer, nowMs, oldBefore)))
                 && !known.contains(producer.producerId()));
   }
 
@@ -518,11 +521,13 @@ public final class ProducerStates {
    * @param oldBefore the records below this offset were written at least an hour ago
    */
   public int expireEarly(long nowMs, long oldBefore) {
+    return removeIf(producer -> isIdleForAnHour(producer, nowMs, oldBefore));
+  }
+
+  private static boolean isIdleForAnHour(ProducerState producer, long nowMs, long oldBefore) {
     // The last timestamp may be that of a later marker.
-    return removeIf(
-        producer ->
-            producer.lastOffset() < oldBefore
-                && nowMs - producer.lastTimestamp() >= CROWDED_EXPIRATION_MS);
+    return producer.lastOffset() < oldBefore
+        && nowMs - producer.lastTimestamp() >= CROWDED_EXPIRATION_MS;
   }
 
   private int removeIf(Predicate<ProducerState> isIdle) {

@@ -154,21 +154,26 @@ public final class LogLoader {
     completeEpochs();
     LogHistory history = new LogHistory(segments, epochs);
     if (logStartOffset() < history.firstBase()
-        && snapshots.read(history.firstBase(), history) == null) {
+        && !snapshots.hasCopy(history.firstBase(), history)
+        && !snapshots.hasOriginal(history.firstBase(), history)) {
       // The later snapshots may have been computed without it.
       segments.get(0).health().lostSnapshot();
     }
     ProducerStates producers = new ProducerStates(partition);
-    long replayFrom =
-        new ProducerReplay(snapshots, producers, history, config, logStartOffset(), rebuiltFrom)
-            .trustingFrom(state.cleanShutdown() ? Long.MAX_VALUE : state.recoveryPoint())
-            .upTo(logEndOffset, files.snapshots());
+    long replayFrom;
+    try (ReplayTurn turn = new ReplayTurn()) {
+      ProducerReplay replay =
+          new ProducerReplay(
+                  snapshots, producers, turn, history, config, logStartOffset(), rebuiltFrom)
+              .trustingFrom(state.cleanShutdown() ? Long.MAX_VALUE : state.recoveryPoint());
+      replayFrom = replay.upTo(logEndOffset, files.snapshots());
+      replay.expireAgain(nowMs, Set.of());
+    }
     forceTransactionsFrom(rebuiltFrom);
     indexChecksums.writeAfterLoad(segments);
     for (String name : files.namesEndingIn(LogFileNames.REPLAY)) {
       Removal.delete(disk, directory.resolve(name));
     }
-    producers.expire(nowMs, config.producerIdExpirationMs(), /* isCrowded= */ false);
     return loaded(producers, replayFrom, files, mark);
   }
 

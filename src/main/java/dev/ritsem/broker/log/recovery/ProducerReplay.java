@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,7 @@ public final class ProducerReplay {
   private final long indexTransactionsFrom;
 
   private final ProducerStates producers;
+  private final ReplayTurn turn;
 
   /** The offset after those that are replayed. */
   private long nextOffset;
@@ -72,11 +74,13 @@ public final class ProducerReplay {
 
   /**
    * @param producers an empty state, to be filled
+   * @param turn to be closed once that state is dropped, or has {@linkplain #expireAgain expired}
    * @param logStartOffset a durable one: no repair restores the records below it
    */
   public ProducerReplay(
       ProducerSnapshots snapshots,
       ProducerStates producers,
+      ReplayTurn turn,
       LogHistory history,
       LogConfig config,
       long logStartOffset,
@@ -85,6 +89,7 @@ public final class ProducerReplay {
     this.logStartOffset = logStartOffset;
     this.snapshots = snapshots;
     this.producers = producers;
+    this.turn = turn;
     this.history = history;
     this.indexTransactionsFrom = indexTransactionsFrom;
   }
@@ -118,6 +123,17 @@ public final class ProducerReplay {
     return firstDamaged;
   }
 
+  /**
+   * Removes the producers that had expired before this replay, also early.
+   *
+   * @param known see {@link ProducerStates#expireAgain}
+   */
+  public void expireAgain(long nowMs, Set<Long> known) throws IOException {
+    long oldBefore =
+        producers.size() > ProducerStates.FEW ? snapshots.newestConfirmed(endOffset, history) : 0;
+    producers.expireAgain(nowMs, config.producerIdExpirationMs(), known, oldBefore);
+  }
+
   /** Returns the offset from which on the batches must be replayed. */
   private long restoreNewest(NavigableSet<Long> stored) throws IOException {
     long firstBase = history.firstBase();
@@ -141,7 +157,7 @@ public final class ProducerReplay {
   }
 
   private boolean restore(long offset) throws IOException {
-    List<ProducerState> stored = snapshots.read(offset, history);
+    List<ProducerState> stored = snapshots.read(offset, history, turn);
     if (stored != null) {
       stored.forEach(producers::restore);
     }
@@ -239,6 +255,7 @@ public final class ProducerReplay {
           batch.isControl() ? EndTransactionMarker.in(batches.wholeBatch()) : null;
       AbortedTransaction aborted = producers.update(batch, marker);
       producers.trimReplayed();
+      turn.awaitFor(producers.size());
       if (aborted != null && segment.baseOffset() >= indexTransactionsFrom) {
         index.add(segment, aborted);
       }

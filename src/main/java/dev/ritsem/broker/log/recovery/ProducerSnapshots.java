@@ -11,6 +11,7 @@ import dev.ritsem.broker.log.producer.ProducerSnapshotFile;
 import dev.ritsem.broker.log.producer.ProducerSnapshotFile.Origin;
 import dev.ritsem.broker.log.producer.ProducerState;
 import dev.ritsem.broker.log.read.LogHistory;
+import dev.ritsem.broker.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -59,45 +60,77 @@ public final class ProducerSnapshots {
    * The state before an offset; null if no file has it. The copy comes first: it was checked while
    * the leader epoch of the record before it was still known.
    */
-  public @Nullable List<ProducerState> read(long offset, LogHistory history) throws IOException {
-    List<ProducerState> copy = offset == history.firstBase() ? readCopy(offset, history) : null;
-    return copy != null ? copy : readOriginal(offset, history);
-  }
-
-  public @Nullable List<ProducerState> readOriginal(long offset, LogHistory history)
+  public @Nullable List<ProducerState> read(long offset, LogHistory history, ReplayTurn turn)
       throws IOException {
-    return read(at(offset), offset, history);
+    Reading<List<ProducerState>> decoding =
+        (open, file, expected) ->
+            ProducerSnapshotFile.read(open, file, offset, expected, turn::awaitFor);
+    List<ProducerState> copy =
+        offset == history.firstBase() ? read(copyAt(offset), offset, history, decoding) : null;
+    return copy != null ? copy : read(at(offset), offset, history, decoding);
   }
 
-  /** Whether {@link #readOriginal} would succeed. Needs little memory. */
+  /** Whether the snapshot itself is intact. Needs little memory. */
   public boolean hasOriginal(long offset, LogHistory history) throws IOException {
-    Path file = at(offset);
+    return isIntact(at(offset), offset, history);
+  }
+
+  /** Like {@link #hasOriginal}, for the copy. */
+  public boolean hasCopy(long offset, LogHistory history) throws IOException {
+    return isIntact(copyAt(offset), offset, history);
+  }
+
+  private boolean isIntact(Path snapshot, long offset, LogHistory history) throws IOException {
+    Reading<Path> check =
+        (open, file, expected) -> {
+          ProducerSnapshotFile.verify(open, file, offset, expected);
+          return file;
+        };
+    return read(snapshot, offset, history, check) != null;
+  }
+
+  private interface Reading<T> {
+    T of(DiskFile open, Path file, Origin expected) throws IOException;
+  }
+
+  /** Returns null if the file is missing or damaged. */
+  private <T> @Nullable T read(Path file, long offset, LogHistory history, Reading<T> reading)
+      throws IOException {
     try (DiskFile open = disk.openForReading(file)) {
       Origin expected = origin(offset, history);
       try {
-        ProducerSnapshotFile.verify(open, file, offset, expected);
-        return true;
+        return reading.of(open, file, expected);
       } catch (IOException e) {
         throw CorruptFileException.unlessPassing(file, e);
       }
     } catch (NoSuchFileException | CorruptFileException unusable) {
-      return false;
-    }
-  }
-
-  public @Nullable List<ProducerState> readCopy(long offset, LogHistory history)
-      throws IOException {
-    return read(directory.resolve(copyName(offset)), offset, history);
-  }
-
-  private @Nullable List<ProducerState> read(Path file, long offset, LogHistory history)
-      throws IOException {
-    try {
-      return ProducerSnapshotFile.read(
-          AtomicFile.readDerived(disk, file), file, offset, origin(offset, history));
-    } catch (NoSuchFileException | CorruptFileException unusable) {
       return null;
     }
+  }
+
+  /** Like {@link #writeCopy}, with the bytes of an intact original. Needs little memory. */
+  public void copyOriginal(long offset) throws IOException {
+    copy(at(offset), copyAt(offset), /* isDurable= */ false);
+  }
+
+  /** Replaces a damaged original by its intact copy, durably. Needs little memory. */
+  public void restoreOriginal(long offset) throws IOException {
+    copy(copyAt(offset), at(offset), /* isDurable= */ true);
+  }
+
+  private void copy(Path from, Path to, boolean isDurable) throws IOException {
+    try (DiskFile source = disk.openForReading(from)) {
+      AtomicFile.copy(disk, source, to, isDurable);
+    } catch (NoSuchFileException e) {
+      // Retention may have deleted the segment since the source was checked.
+      if (disk.exists(from)) {
+        throw e;
+      }
+    }
+  }
+
+  private Path copyAt(long offset) {
+    return directory.resolve(copyName(offset));
   }
 
   public void write(long offset, LogHistory history, Collection<ProducerState> producers)
@@ -134,8 +167,7 @@ public final class ProducerSnapshots {
   /** Does not wait for the disk: the original is durable, and a scrub restores a lost copy. */
   public void writeCopy(long offset, LogHistory history, Collection<ProducerState> producers)
       throws IOException {
-    AtomicFile.replace(
-        disk, directory.resolve(copyName(offset)), encode(offset, history, producers));
+    AtomicFile.replace(disk, copyAt(offset), encode(offset, history, producers));
   }
 
   private ByteBuffer encode(long offset, LogHistory history, Collection<ProducerState> producers)
@@ -149,7 +181,36 @@ public final class ProducerSnapshots {
 
   public void remove(long offset) throws IOException {
     Removal.delete(disk, at(offset));
-    Removal.delete(disk, directory.resolve(copyName(offset)));
+    Removal.delete(disk, copyAt(offset));
+  }
+
+  /**
+   * Removes the snapshot of a segment that was deleted or merged. A confirmed one stays, in place
+   * of earlier such ones: later snapshots may still list the producers that have expired by it.
+   *
+   * @param remaining the segments that the log still has
+   */
+  public void removeWithSegment(long baseOffset, List<Segment> remaining) throws IOException {
+    if (!isConfirmed(baseOffset)) {
+      remove(baseOffset);
+      return;
+    }
+    Removal.delete(disk, copyAt(baseOffset));
+    NavigableSet<Long> earlier = offsets().headSet(baseOffset, false);
+    remaining.forEach(segment -> earlier.remove(segment.baseOffset()));
+    for (long offset : earlier) {
+      remove(offset);
+    }
+  }
+
+  /** The offset of the newest intact snapshot that is confirmed; 0 if there is none. */
+  long newestConfirmed(long logEndOffset, LogHistory history) throws IOException {
+    for (long offset : offsets().headSet(logEndOffset, true).descendingSet()) {
+      if (isConfirmed(offset) && hasOriginal(offset, history)) {
+        return offset;
+      }
+    }
+    return 0;
   }
 
   public void removeOthers(long kept) throws IOException {

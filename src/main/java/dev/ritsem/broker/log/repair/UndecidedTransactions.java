@@ -10,6 +10,7 @@ import dev.ritsem.broker.log.producer.ProducerState;
 import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.PublishedView;
 import dev.ritsem.broker.log.recovery.ProducerSnapshots;
+import dev.ritsem.broker.log.recovery.ReplayTurn;
 import dev.ritsem.broker.log.segment.BatchScanner;
 import dev.ritsem.broker.log.segment.Damage;
 import dev.ritsem.broker.log.segment.ScanBuffer;
@@ -96,14 +97,12 @@ final class UndecidedTransactions {
     NavigableSet<Long> offsets = snapshots.offsets();
     offsets.add(view.history().firstBase());
     for (long offset : offsets.headSet(upTo, true).descendingSet()) {
-      ProducerStates producers = readSnapshot(offset);
-      if (producers != null) {
+      List<ProducerListing> transactions = openInSnapshot(offset);
+      if (transactions != null) {
         long from = offset;
-        for (ProducerListing producer : producers.listing()) {
-          if (producer.transactionFirstOffset() >= 0) {
-            from = Math.min(from, producer.transactionFirstOffset());
-            open(producer.producerId(), producer.producerEpoch(), null);
-          }
+        for (ProducerListing producer : transactions) {
+          from = Math.min(from, producer.transactionFirstOffset());
+          open(producer.producerId(), producer.producerEpoch(), null);
         }
         return from;
       }
@@ -111,14 +110,16 @@ final class UndecidedTransactions {
     return 0;
   }
 
-  private @Nullable ProducerStates readSnapshot(long offset) throws IOException {
-    List<ProducerState> stored = snapshots.read(offset, view.history());
-    if (stored == null) {
-      return null;
+  private @Nullable List<ProducerListing> openInSnapshot(long offset) throws IOException {
+    try (ReplayTurn turn = new ReplayTurn()) {
+      List<ProducerState> stored = snapshots.read(offset, view.history(), turn);
+      if (stored == null) {
+        return null;
+      }
+      ProducerStates producers = new ProducerStates(log.id().topicPartition());
+      stored.stream().filter(ProducerState::hasOpenTransaction).forEach(producers::restore);
+      return producers.listing();
     }
-    ProducerStates producers = new ProducerStates(log.id().topicPartition());
-    stored.forEach(producers::restore);
-    return producers;
   }
 
   private void read(Segment segment, long upTo) throws IOException {

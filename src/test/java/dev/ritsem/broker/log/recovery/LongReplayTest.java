@@ -114,8 +114,11 @@ class LongReplayTest extends LogFixture {
   private ProducerStates replay() throws IOException {
     ProducerStates replayed = new ProducerStates(ID.topicPartition());
     ProducerSnapshots snapshots = new ProducerSnapshots(disk, DIRECTORY, ID);
-    new ProducerReplay(snapshots, replayed, log.published().history(), config, 0, Long.MAX_VALUE)
-        .upTo(log.view().logEndOffset(), snapshots.offsets());
+    try (ReplayTurn turn = new ReplayTurn()) {
+      new ProducerReplay(
+              snapshots, replayed, turn, log.published().history(), config, 0, Long.MAX_VALUE)
+          .upTo(log.view().logEndOffset(), snapshots.offsets());
+    }
     return replayed;
   }
 }

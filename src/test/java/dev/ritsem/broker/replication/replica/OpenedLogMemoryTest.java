@@ -3,11 +3,22 @@ package dev.ritsem.broker.replication.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.log.Compactions;
+import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogFixture;
+import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.TestBatches;
+import dev.ritsem.broker.log.compaction.CleanerLimits;
+import dev.ritsem.broker.log.compaction.LogCompaction;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.LogFileNames;
+import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.producer.ProducerListing;
+import dev.ritsem.wire.record.ControlRecordType;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +41,7 @@ class OpenedLogMemoryTest extends LogFixture {
   }
 
   @Test
-  void idleProducersDoNotReturnIfMemoryIsShort() {
+  void expiredProducersDoNotReturnAfterAKill() {
     addProducers(PRODUCERS);
     clock.advanceMs(HOUR_MS);
     assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
@@ -38,7 +49,7 @@ class OpenedLogMemoryTest extends LogFixture {
     killAndReopen();
 
     new LogMemory(MemoryBudget.unlimited()).restored(log);
-    assertThat(log.producers().listing()).hasSize(PRODUCERS + 1);
+    assertThat(log.producers().listing()).hasSize(1);
 
     overfillBudget();
     assertThat(log.producers().listing()).hasSize(1);
@@ -144,6 +155,114 @@ class OpenedLogMemoryTest extends LogFixture {
     overfillBudget();
 
     assertThat(log.producers().listing()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void expiredProducersDoNotReturnAfterTheirConfirmedSegmentIsDeleted(boolean isKilled) {
+    expireBeforeTheLastSegment();
+    deleteAllRecords();
+
+    if (isKilled) {
+      killAndReopen();
+    } else {
+      closeAndReopen();
+    }
+
+    assertThat(log.producers().listing()).hasSize(1);
+    assertThat(isRetryRecognized(PRODUCERS)).isTrue();
+  }
+
+  @Test
+  void expiredProducersDoNotReturnAfterACrashWithinRetention() {
+    expireBeforeTheLastSegment();
+    List<SimulatedDisk> crashes = new ArrayList<>();
+    disk.beforeChange(() -> crashes.add(copyWithTimes()));
+    deleteAllRecords();
+
+    assertThat(crashes).hasSizeGreaterThan(3);
+    for (SimulatedDisk crashed : crashes) {
+      Log opened = Log.open(crashed, DIRECTORY, ID, config, clock, OpenState.UNKNOWN);
+      assertThat(opened.producers().listing())
+          .extracting(ProducerListing::producerId)
+          .containsExactly((long) PRODUCERS);
+    }
+  }
+
+  @Test
+  void expiredProducersDoNotReturnAfterTheirConfirmedSegmentIsMerged() {
+    expireBeforeTheLastSegment();
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log.reconfigure(config);
+    CleanerLimits limits = new CleanerLimits(1 << 12, 0.9, 4096, 1 << 20);
+    Compactions.finish(LogCompaction.begin(log, log.cleaning().candidate(0), limits, true));
+    assertThat(log.published().segmentCount()).isEqualTo(2);
+
+    killAndReopen();
+
+    assertThat(log.producers().listing()).hasSize(1);
+  }
+
+  @Test
+  void expiredProducersDoNotReturnAfterATruncation() {
+    expireBeforeTheLastSegment();
+    addProducers(1);
+
+    log.truncateTo(PRODUCERS + 1);
+
+    assertThat(log.producers().listing()).hasSize(1);
+    assertThat(isRetryRecognized(PRODUCERS)).isTrue();
+  }
+
+  @Test
+  void onlyOneConfirmedSnapshotOutlastsItsSegment() {
+    for (int i = 0; i < 3; i++) {
+      expireBeforeTheLastSegment();
+    }
+
+    deleteAllRecords();
+
+    assertThat(snapshotCount()).as("with that of the first segment").isEqualTo(2);
+    assertThat(disk.files()).filteredOn(file -> file.toString().contains("copy-")).hasSize(1);
+  }
+
+  @Test
+  void anEarlierShortageDoesNotExpireLaterProducersWithoutRecords() {
+    expireBeforeTheLastSegment();
+    for (int i = 0; i < PRODUCERS; i++) {
+      log.appendAsLeader(
+          TestBatches.marker(nextProducer++, ControlRecordType.ABORT, clock.nowMs()), 0);
+    }
+    clock.advanceMs(2 * HOUR_MS);
+
+    closeAndReopen();
+
+    assertThat(log.producers().listing()).hasSize(PRODUCERS + 1);
+  }
+
+  /** The snapshot at the log end still lists the producers that an earlier one has let expire. */
+  private void expireBeforeTheLastSegment() {
+    addProducers(PRODUCERS);
+    log.roll();
+    log.producers().expire(/* isCrowded= */ true);
+    clock.advanceMs(HOUR_MS / 2);
+    addProducers(1);
+    log.roll();
+    clock.advanceMs(HOUR_MS / 2);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isGreaterThanOrEqualTo(PRODUCERS);
+    log.flush();
+    log.advanceHighWatermark(Long.MAX_VALUE);
+  }
+
+  private SimulatedDisk copyWithTimes() {
+    SimulatedDisk copy = disk.copy();
+    disk.files().forEach(file -> copy.setLastModifiedMs(file, disk.lastModifiedMs(file)));
+    return copy;
+  }
+
+  private void deleteAllRecords() {
+    log.deleteRecordsBefore(Log.HIGH_WATERMARK);
+    assertThat(log.applyRetention()).isPositive();
   }
 
   @Test

@@ -132,7 +132,7 @@ public final class PrefixTurns<T> {
    *
    * @param hadTurn if not, the other items of its prefixes keep their places
    */
-  void remove(String name, T item, boolean hadTurn) {
+  public void remove(String name, T item, boolean hadTurn) {
     root = without(Objects.requireNonNull(root), name + END, item, hadTurn);
   }
 

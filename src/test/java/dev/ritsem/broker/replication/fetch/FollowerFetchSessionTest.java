@@ -267,6 +267,32 @@ class FollowerFetchSessionTest {
     assertThat(out.sizes).containsExactly(LARGE_BYTES, LARGE_BYTES, 320_000);
   }
 
+  /** By prefixes alone, its share would halve wherever another name parts from its own. */
+  @Test
+  void aDeeplyNestedNameWaitsAtMostTwiceAsLongAsInTheOrderOfArrival() {
+    out.takesAnswers = 0;
+    String name = "prod.shop.orders";
+    List<ModelPartition> busy = new ArrayList<>();
+    for (int i = 0; i < 2 * name.length(); i++) {
+      busy.add(waiting(name.substring(0, i / 2) + "Z", 10_000_000));
+      fetch(busy.get(i), 0, 0);
+    }
+    ModelPartition nested = waiting(name, 1);
+    fetch(nested, 0, 0);
+
+    for (int turn = 0; turn < 2 * (busy.size() + 1); turn++) {
+      long[] before = busy.stream().mapToLong(one -> one.sentBytes).toArray();
+      take(1);
+      for (int i = 0; i < busy.size(); i++) {
+        if (busy.get(i).sentBytes > before[i]) {
+          fetch(busy.get(i), busy.get(i).sentBytes / Long.BYTES, 0);
+        }
+      }
+    }
+
+    assertThat(nested.sentBytes).isPositive();
+  }
+
   @Test
   void manySmallAppendsFitInOneTurn() {
     out.takesAnswers = 0;
@@ -282,8 +308,9 @@ class FollowerFetchSessionTest {
     assertThat(out.sizes).containsOnlyOnce(FollowerFetchSession.FAIR_BYTES);
   }
 
+  /** Half of the turns by prefix, and with its many partitions nearly all turns by arrival. */
   @Test
-  void smallAppendsWithoutEndLeaveABusyTopicHalfOfTheConnection() {
+  void smallAppendsWithoutEndLeaveABusyTopicThreeQuartersOfTheConnection() {
     out.takesAnswers = 0;
     for (int i = 0; i < 100; i++) {
       fetch(waiting("busy", 1_000_000), 0, 0);
@@ -301,7 +328,7 @@ class FollowerFetchSessionTest {
 
     long smallBytes = one.sentBytes + two.sentBytes;
     assertThat(out.sizes.stream().mapToLong(size -> size).sum() - smallBytes)
-        .isCloseTo(smallBytes, withinPercentage(15));
+        .isCloseTo(3 * smallBytes, withinPercentage(15));
   }
 
   @Test

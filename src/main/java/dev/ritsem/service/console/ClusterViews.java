@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * alone.
  */
 final class ClusterViews {
+  private static final SearchResult GROUPS_MISSING =
+      new SearchResult("note", "Some groups could not be searched");
+
   private final BrokerId self;
   private final ClusterMonitor monitor;
   private final ClusterReadings readings;
@@ -100,18 +104,18 @@ final class ClusterViews {
   /** Charts of the whole cluster and of whole groups are for those who may see all of that. */
   private static ClusterState requireSeries(HttpCall call, ClusterState known, GroupLags groups) {
     String series = call.part("series");
+    String subject = "history of " + series;
     boolean isVisible =
-        series.equals(ClusterHistory.RECORDS)
-            ? call.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE)
-            : groups.groups().stream()
-                .filter(group -> series.equals(ClusterHistory.GROUPS + group.group()))
-                .filter(group -> VisibleParts.mayDescribe(call, group))
-                .anyMatch(
-                    group ->
-                        group.partitions().stream()
-                            .allMatch(one -> VisibleParts.mayDescribe(call, one.topic())));
+        series.startsWith(ClusterHistory.GROUPS)
+            ? VisibleParts.requireGroup(
+                    call, groups, series.substring(ClusterHistory.GROUPS.length()), subject)
+                .partitions()
+                .stream()
+                .allMatch(one -> VisibleParts.mayDescribe(call, one.topic()))
+            : series.equals(ClusterHistory.RECORDS)
+                && call.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE);
     if (!isVisible) {
-      throw HttpException.notFound("history of " + series);
+      throw HttpException.notFound(subject);
     }
     return known;
   }
@@ -187,22 +191,20 @@ final class ClusterViews {
     return client.clientId().startsWith("broker-");
   }
 
-  /** Topics, groups and nodes whose name contains the text. */
+  /** Topics, groups and nodes whose name contains the text, then a note if groups are missing. */
   CompletionStage<List<SearchResult>> find(HttpCall call) {
     return readings
         .visibleState(call)
         .thenApply(
-            known ->
-                SearchResult.find(
-                        known,
-                        VisibleParts.of(call, readings.groups.latest().orElse(GroupLags.NONE))
-                            .groups()
-                            .stream()
-                            .map(GroupLag::group)
-                            .toList(),
-                        call.parameter("q").orElse(""))
-                    .stream()
-                    .limit(Page.ROWS)
-                    .toList());
+            known -> {
+              GroupLags lags =
+                  VisibleParts.of(call, readings.groups.latest().orElse(GroupLags.NONE));
+              List<String> groups = lags.groups().stream().map(GroupLag::group).toList();
+              return Stream.concat(
+                      SearchResult.find(known, groups, call.parameter("q").orElse("")).stream()
+                          .limit(Page.ROWS),
+                      lags.missing().isEmpty() ? Stream.empty() : Stream.of(GROUPS_MISSING))
+                  .toList();
+            });
   }
 }

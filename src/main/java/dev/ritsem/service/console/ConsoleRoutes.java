@@ -116,7 +116,9 @@ public final class ConsoleRoutes {
                 "/api/connectors", "Returns the connectors of Kafka Connect with their tasks.")
             .needs(AclOperation.DESCRIBE)
             .live(call -> views.connectors()),
-        HttpRoute.get("/api/find", "Searches topics, groups and nodes by name.")
+        HttpRoute.get(
+                "/api/find",
+                "Searches topics, groups and nodes by name. Ends with a note if groups are missing.")
             .option("q", "The search text.")
             .live(turns.reading(views::find)),
         // These name users, topics and values of settings.

@@ -72,20 +72,18 @@ final class GroupViews {
                           .sorted(order)
                           .map(GroupRow::of)
                           .toList());
-              return new GroupsView(page.total(), page.rows(), all.missing());
+              return new GroupsView(page.total(), page.rows(), VisibleParts.missing(call, all));
             });
   }
 
   CompletionStage<GroupLag> one(HttpCall call) {
+    String name = call.part("group");
     return readings
         .groups
         .get()
+        .thenApply(all -> VisibleParts.requireGroup(call, all, name, "group " + name))
+        .thenApply(VisibleParts.groups(call))
         .thenApply(
-            all ->
-                all.groups().stream()
-                    .filter(group -> group.group().equals(call.part("group")))
-                    .flatMap(VisibleParts.groups(call))
-                    .findFirst()
-                    .orElseThrow(() -> HttpException.notFound("group " + call.part("group"))));
+            shown -> shown.findFirst().orElseThrow(() -> HttpException.notFound("group " + name)));
   }
 }

@@ -214,7 +214,7 @@ final class TopicViews {
 
   /** Why the user may not know all groups that read a topic, whatever the hidden ones read. */
   private static List<String> missingReaders(HttpCall call, GroupLags lags) {
-    List<String> missing = new ArrayList<>(lags.missing());
+    List<String> missing = new ArrayList<>(VisibleParts.missing(call, lags));
     if (lags.groups().stream()
         .filter(one -> VisibleParts.mayDescribe(call, one))
         .anyMatch(one -> one.partitions().isEmpty() && one.lag() == null)) {

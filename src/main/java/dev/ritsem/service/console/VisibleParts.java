@@ -1,11 +1,14 @@
 package dev.ritsem.service.console;
 
 import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
 import dev.ritsem.client.internal.diagnostics.GroupLags;
 import dev.ritsem.wire.calls.BalanceReport;
+import java.net.HttpURLConnection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -22,7 +25,34 @@ final class VisibleParts {
   }
 
   static GroupLags of(HttpCall call, GroupLags all) {
-    return new GroupLags(all.groups().stream().flatMap(groups(call)).toList(), all.missing());
+    return new GroupLags(all.groups().stream().flatMap(groups(call)).toList(), missing(call, all));
+  }
+
+  /** Why there may be more groups. Their number is only for users who may see all groups. */
+  static List<String> missing(HttpCall call, GroupLags all) {
+    return all.missing().isEmpty() || seesAllGroups(call, all)
+        ? all.missing()
+        : all.missingWithoutCounts();
+  }
+
+  /**
+   * A group of the reading, with all of its topics. Refuses a group that the user may not see like
+   * one that was not found: with 404, or with 503 if the reading lacks groups.
+   *
+   * @param subject what the user has asked for
+   */
+  static GroupLag requireGroup(HttpCall call, GroupLags all, String name, String subject) {
+    return all.groups().stream()
+        .filter(group -> group.group().equals(name) && mayDescribe(call, group))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                all.missing().isEmpty()
+                    ? HttpException.notFound(subject)
+                    : new HttpException(
+                        HttpURLConnection.HTTP_UNAVAILABLE,
+                        "%s may exist, but the console could not list the groups of %s"
+                            .formatted(subject, String.join("; ", missing(call, all)))));
   }
 
   static BalanceReport of(HttpCall call, BalanceReport all) {

@@ -156,7 +156,7 @@ function Find({ close }) {
     })),
     ...hits.map(hit => ({
       ...hit,
-      path: hit.kind === 'node' ? '/nodes' : `/${hit.kind}s/${encodeURIComponent(hit.name)}`,
+      path: { node: '/nodes', note: '/groups' }[hit.kind] || `/${hit.kind}s/${encodeURIComponent(hit.name)}`,
     })),
   ];
   const open = place => {

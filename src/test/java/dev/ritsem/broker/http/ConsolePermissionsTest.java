@@ -80,7 +80,12 @@ class ConsolePermissionsTest {
 
   private final MemoryBudget budget = new MemoryBudget(100_000_000);
   private final UserLimit pending = new UserLimit("pending requests", 1, 1);
-  private final BrokerClient brokers = (broker, api, request, version) -> respond(api, request);
+
+  /** Further groups of the cluster. */
+  private final List<ListedGroup> moreGroups = new ArrayList<>();
+
+  private final BrokerClient brokers =
+      (broker, api, request, version) -> respond(api, request).thenApply(this::withMoreGroups);
   private final ClusterReader reader = new ClusterReader(brokers, new BrokerId(1), Runnable::run);
 
   private final List<HttpRoute> paths =
@@ -264,6 +269,41 @@ class ConsolePermissionsTest {
     } catch (RuntimeException refusal) {
       return String.valueOf(HttpException.of(refusal).getMessage());
     }
+  }
+
+  private ApiMessage withMoreGroups(ApiMessage response) {
+    return response instanceof ListGroupsResponseData listed
+        ? listed.setGroups(Stream.concat(listed.groups().stream(), moreGroups.stream()).toList())
+        : response;
+  }
+
+  /** Adds a group whose ID is too long for a reading. */
+  private void addLeftOutGroup() {
+    moreGroups.add(new ListedGroup().setGroupId("x".repeat(250_001)).setGroupType("consumer"));
+  }
+
+  @Test
+  void aGroupThatMayBeLeftOutIsNotReportedAsAbsent() {
+    addLeftOutGroup();
+    allowed.add(ABSENT);
+
+    for (String path : List.of("/api/groups/", "/api/history/groups/")) {
+      assertThat(shown(path + ABSENT, false)).contains("may exist", "very long IDs");
+      assertThat(shown(path + SECRET_GROUP, false).replace(SECRET_GROUP, "unheard"))
+          .isEqualTo(shown(path + "unheard", false));
+    }
+    assertThat(shown("/api/find", false)).contains("Some groups could not be searched");
+  }
+
+  @Test
+  void theNumberOfLeftOutGroupsIsHiddenFromARestrictedUser() {
+    addLeftOutGroup();
+
+    for (String path : List.of("/api/groups", "/api/topics/" + OPEN, "/api/groups/" + ABSENT)) {
+      assertThat(shown(path, false)).as(path).contains("some are left out").doesNotContain("1 is");
+    }
+    allowed.addAll(List.of("*", SECRET_GROUP));
+    assertThat(shown("/api/groups", false)).contains("1 is left out");
   }
 
   @Test

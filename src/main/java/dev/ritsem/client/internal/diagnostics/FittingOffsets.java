@@ -15,7 +15,10 @@ final class FittingOffsets {
 
   FittingOffsets(ClusterState state, long partitionsMax) {
     this.state = state;
-    this.room = new GroupRoom(partitionsMax, group -> byGroup.put(group, GroupOffsets.LEFT_OUT));
+    // The other half is for the narrowest groups, so that more groups have a lag.
+    this.room =
+        new GroupRoom(
+            partitionsMax, partitionsMax / 2, group -> byGroup.put(group, GroupOffsets.LEFT_OUT));
   }
 
   void add(String group, GroupOffsets offsets) {

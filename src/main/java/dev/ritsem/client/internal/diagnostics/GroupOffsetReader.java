@@ -64,7 +64,9 @@ final class GroupOffsetReader {
     static final GroupOffsets LEFT_OUT =
         new GroupOffsets(
             Map.of(),
-            "all groups together have too many partitions for this heap; run ritsem health with the name of the group");
+            "all groups together have too many partitions "
+                + GroupLags.FOR_THIS_HEAP
+                + "; run ritsem health with the name of the group");
 
     /** The topics with an offset. The offsets of a deleted topic stay until they expire. */
     List<ClusterState.Topic> topicsIn(ClusterState state) {

@@ -54,11 +54,27 @@ public final class GroupReader {
   private final ListedGroups listing;
   private final GroupOffsetReader offsetReader;
   private final Clock clock;
-  private final NextRecordReader unread;
   private final HoldingTransactions transactions;
 
-  /** By group of the latest reading. */
-  private final Map<String, LagTrend> trends = new ConcurrentHashMap<>();
+  private final Previous previousOfAll;
+
+  /** Separate, so that reading one group neither erases nor adds to what is kept of all groups. */
+  private final Previous previousOfOne;
+
+  /** What a reading keeps for the next one, which drops the groups that it does not find. */
+  private record Previous(Map<String, LagTrend> trends, NextRecordReader unread) {
+    Previous(ClusterReader reader, Clock clock) {
+      this(new ConcurrentHashMap<>(), new NextRecordReader(reader, clock));
+    }
+
+    @Nullable Long catchUp(String group, long now, @Nullable Long lag, @Nullable Long seconds) {
+      return lag == null
+          ? null
+          : trends
+              .computeIfAbsent(group, added -> new LagTrend())
+              .catchUpSeconds(now, lag, seconds);
+    }
+  }
 
   public GroupReader(ClusterReader reader, Clock clock) {
     this(reader, clock, OperationLimit.LAG_READING.bytes(), Long.MAX_VALUE);
@@ -75,7 +91,8 @@ public final class GroupReader {
     this.listing = new ListedGroups(reader);
     this.offsetReader = new GroupOffsetReader(reader);
     this.clock = clock;
-    this.unread = new NextRecordReader(reader, clock);
+    this.previousOfAll = new Previous(reader, clock);
+    this.previousOfOne = new Previous(reader, clock);
     this.transactions = new HoldingTransactions(reader, clock);
   }
 
@@ -96,18 +113,22 @@ public final class GroupReader {
   /** One group; none if it is not found, with the reasons why it may exist all the same. */
   public CompletionStage<GroupLags> read(ClusterState state, String group) {
     return read(
-        state, group::equals, partitions -> reader.offsets(state, partitions, ClusterReader.END));
+        state,
+        group::equals,
+        previousOfOne,
+        partitions -> reader.offsets(state, partitions, ClusterReader.END));
   }
 
   private CompletionStage<GroupLags> readAll(
       ClusterState state,
       Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
-    return ofAll.run(reader, () -> read(state, group -> true, ends));
+    return ofAll.run(reader, () -> read(state, group -> true, previousOfAll, ends));
   }
 
   private CompletionStage<GroupLags> read(
       ClusterState state,
       Predicate<String> wanted,
+      Previous previous,
       Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
     return listing
         .read(
@@ -117,13 +138,13 @@ public final class GroupReader {
             bytesMax / 2)
         .thenCompose(
             found -> {
-              trends.keySet().retainAll(found.groups().keySet());
+              previous.trends().keySet().retainAll(found.groups().keySet());
               Collection<Listed> groups = found.groups().values();
               long fitting = (bytesMax - found.bytes()) / BYTES_PER_PARTITION;
               return offsetReader
                   .read(state, groups, Math.min(partitionsMax, fitting))
                   .thenCompose(positions -> lags(state, groups, positions, ends))
-                  .thenCompose(lags -> withRecords(state, lags))
+                  .thenCompose(lags -> withRecords(state, lags, previous))
                   .thenApply(
                       lags ->
                           new GroupLags(
@@ -235,12 +256,14 @@ public final class GroupReader {
   }
 
   /** Looks up the next record of the groups: its age, and whether there is one at all. */
-  private CompletionStage<List<GroupLag>> withRecords(ClusterState state, List<GroupLag> groups) {
+  private CompletionStage<List<GroupLag>> withRecords(
+      ClusterState state, List<GroupLag> groups, Previous previous) {
     Map<Position, Long> positions = new LinkedHashMap<>();
     behind(groups)
         .forEach(
             one -> positions.put(one.position(), Objects.requireNonNullElse(one.lag().end(), 0L)));
-    return unread
+    return previous
+        .unread()
         .read(state, positions)
         .thenCompose(
             found -> {
@@ -274,7 +297,7 @@ public final class GroupReader {
                                 group.coordinator(),
                                 lag,
                                 seconds,
-                                catchUp(group.group(), nanos, lag, seconds),
+                                previous.catchUp(group.group(), nanos, lag, seconds),
                                 partitions,
                                 null,
                                 group.unknown());
@@ -305,13 +328,6 @@ public final class GroupReader {
   /** Offsets from the next record to the end, at least that record's own. */
   private static long left(PartitionLag lag, NextRecord unread) {
     return lag.end() == null ? Long.MAX_VALUE : Math.max(1, lag.end() - unread.offset());
-  }
-
-  private @Nullable Long catchUp(
-      String group, long now, @Nullable Long lag, @Nullable Long seconds) {
-    return lag == null
-        ? null
-        : trends.computeIfAbsent(group, added -> new LagTrend()).catchUpSeconds(now, lag, seconds);
   }
 
   private record Behind(Position position, PartitionLag lag) {}

@@ -13,9 +13,10 @@ import java.util.function.Consumer;
 
 /**
  * Limited room for groups of different sizes, which may arrive in any order. If they do not fit,
- * the prefixes of their IDs share half of the room: wherever IDs part, each branch gets an equal
- * amount. So a user whose ACLs confine it to a prefix cannot displace the groups of other users.
- * The smallest groups get the rest, and one group always stays. Thread-safe.
+ * the prefixes of their IDs share the room, or a part of it: wherever IDs part, each branch gets an
+ * equal amount, and passes on what it does not need. A prefix can lose the groups that exceed its
+ * share, which shrinks with each branch on the way to it. The smallest groups get the rest, and one
+ * group always stays. Thread-safe.
  */
 final class GroupRoom {
   /**
@@ -24,6 +25,7 @@ final class GroupRoom {
   private static final int SLACK_PART = 8;
 
   private final long room;
+  private final long sharedRoom;
   private final Consumer<String> leaveOut;
   private final Map<String, Long> sizes = new ConcurrentHashMap<>();
 
@@ -40,9 +42,11 @@ final class GroupRoom {
   }
 
   /**
+   * @param sharedRoom the part of the room that the prefixes share
    * @param leaveOut is told each group that loses its place
    */
-  GroupRoom(long room, Consumer<String> leaveOut) {
+  GroupRoom(long room, long sharedRoom, Consumer<String> leaveOut) {
+    this.sharedRoom = sharedRoom;
     this.room = room;
     this.leaveOut = leaveOut;
   }
@@ -61,7 +65,7 @@ final class GroupRoom {
       sizes.forEach((group, size) -> all.add(new Sized(group, size)));
       all.sort(Comparator.comparing(Sized::group));
       Set<String> kept = new HashSet<>();
-      long left = room - share(Branch.of(all), room / 2, kept);
+      long left = room - share(Branch.of(all), sharedRoom, kept);
       all.sort(Comparator.comparingLong(Sized::size));
       for (Sized one : all) {
         if (one.size() <= left || kept.isEmpty()) {

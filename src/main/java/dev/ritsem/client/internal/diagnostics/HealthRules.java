@@ -136,7 +136,7 @@ public final class HealthRules {
               "Fix the cause, then run 'ritsem connect restart --failed'"));
     }
     if (!connectors.missing().isEmpty()) {
-      all.add(unknown(List.of(connectors.missing())));
+      all.add(unknown(List.of(connectors.missing()), /* exceedsHeap= */ false));
     }
     all.sort(Comparator.comparing(Problem::severity).reversed());
     Status worst = all.isEmpty() ? Status.HEALTHY : all.get(0).severity();
@@ -423,11 +423,11 @@ public final class HealthRules {
         .forEach(
             group -> unknown.add("the lag of %s: %s".formatted(group.group(), group.unknown())));
     if (!unknown.isEmpty()) {
-      problems.add(unknown(unknown));
+      problems.add(unknown(unknown, groups.exceedsHeap()));
     }
   }
 
-  private static Problem unknown(List<String> subjects) {
+  private static Problem unknown(List<String> subjects, boolean exceedsHeap) {
     return problem(
         Status.UNKNOWN,
         "unknown",
@@ -435,7 +435,9 @@ public final class HealthRules {
         subjects,
         subjects.stream().anyMatch(one -> one.contains("cannot be resolved"))
             ? "Check advertised.listeners: this machine cannot resolve the host that a node advertises"
-            : "Problems can go undetected while a node is unreachable or you lack a permission");
+            : exceedsHeap
+                ? GroupLags.HEAP_ADVICE
+                : "Problems can go undetected while a node is unreachable or you lack a permission");
   }
 
   /** Says each reason once, for subjects like {@code the disks of node 1: the reason}. */

@@ -59,6 +59,7 @@ final class ListedGroups {
     GroupRoom room =
         new GroupRoom(
             bytesMax,
+            bytesMax,
             group -> {
               listed.remove(group);
               leftOut.incrementAndGet();
@@ -97,8 +98,9 @@ final class ListedGroups {
           long bytes = room.trim();
           if (leftOut.get() > 0) {
             missing.add(
-                "all nodes: they are too many for this heap, so %s left out"
-                    .formatted(HealthRules.count(leftOut.get(), "is", "are")));
+                "all nodes: they are too many %s, so %s left out"
+                    .formatted(
+                        GroupLags.FOR_THIS_HEAP, HealthRules.count(leftOut.get(), "is", "are")));
           }
           return new Listing(listed, missing, bytes);
         });

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * Something that was found by a part of its name.
  *
- * @param kind {@code topic}, {@code group} or {@code node}
+ * @param kind {@code topic}, {@code group} or {@code node}; the console may add a {@code note}
  */
 public record SearchResult(String kind, String name) {
   /** Topics, groups and nodes whose name contains a text; those that begin with it first. */

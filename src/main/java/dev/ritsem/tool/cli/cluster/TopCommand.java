@@ -109,6 +109,9 @@ public final class TopCommand extends DiagnosticCommand {
       } else {
         printEach(view);
       }
+      if (lags.exceedsHeap() && (printsTable() || i == 0)) {
+        err().println(GroupLags.HEAP_ADVICE);
+      }
     }
     return ExitCode.OK;
   }

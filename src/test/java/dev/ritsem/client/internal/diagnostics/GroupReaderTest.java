@@ -134,6 +134,60 @@ class GroupReaderTest {
   }
 
   @Test
+  void shortIdsDoNotTakeTheShareOfAnotherPrefix() {
+    IntStream.range(0, 40).forEach(i -> commit("billing-service-" + i, "narrow", 1, END));
+    IntStream.range(0, 1_000).forEach(i -> commit("m." + i, "narrow", 1, END));
+
+    GroupLags all =
+        new GroupReader(cluster, clock, 200_000, Long.MAX_VALUE)
+            .read(STATE)
+            .toCompletableFuture()
+            .join();
+
+    assertThat(all.groups()).hasSizeBetween(90, 100);
+    assertThat(all.groups()).filteredOn(one -> one.group().startsWith("billing")).hasSize(40);
+  }
+
+  @Test
+  void healthSaysHowToRaiseTheHeapIfGroupsOrPartitionsDoNotFit() {
+    List.of("a", "b").forEach(group -> commit(group, "narrow", 1, END));
+    GroupLags fewGroups =
+        new GroupReader(cluster, clock, 3_000, Long.MAX_VALUE)
+            .read(STATE, Map.of(new TopicPartition("narrow", 0), END))
+            .toCompletableFuture()
+            .join();
+    var disks = new LogDirectoryReader.LogDirectories(List.of(), new TreeMap<>());
+
+    for (GroupLags lags : List.of(fewGroups, read(1).join())) {
+      assertThat(HealthRules.of(STATE, disks, lags).problems())
+          .filteredOn(problem -> problem.kind().equals("unknown"))
+          .singleElement()
+          .asString()
+          .contains("RITSEM_OPTS", "RITSEM_HEAP_OPTS")
+          .doesNotContain("unreachable");
+    }
+  }
+
+  @Test
+  void readingOneGroupKeepsTheTrendsOfTheOthers() {
+    commit("billing", "narrow", 1, 0);
+    commit("other", "narrow", 1, END);
+    GroupReader reader = new GroupReader(cluster, clock);
+    Map<TopicPartition, Long> ends = Map.of(new TopicPartition("narrow", 0), END);
+    var first = reader.read(STATE, ends);
+    fetches.get(0).complete(new FetchResponseData());
+    assertThat(first).isCompleted();
+
+    assertThat(reader.read(STATE, "other")).isCompleted();
+    clock.advanceMs(10_000);
+    commit("billing", "narrow", 1, END / 2);
+    var second = reader.read(STATE, ends).toCompletableFuture();
+    fetches.get(1).complete(new FetchResponseData());
+
+    assertThat(second.join().groups().get(0).catchUpSeconds()).isEqualTo(10);
+  }
+
+  @Test
   void idsMayBePrefixesOfEachOther() {
     IntStream.range(0, 700).forEach(i -> commit("a".repeat(i), "narrow", 1, END));
 

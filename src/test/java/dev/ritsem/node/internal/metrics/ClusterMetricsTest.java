@@ -11,6 +11,7 @@ import dev.ritsem.client.internal.diagnostics.GroupLag;
 import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
 import dev.ritsem.client.internal.diagnostics.GroupLags;
 import dev.ritsem.service.console.FaultyCluster;
+import dev.ritsem.testing.ManualClock;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,6 +84,30 @@ class ClusterMetricsTest {
     cluster.expired.add(2);
 
     assertThat(lines()).contains("kafka_consumergroup_unknown_lags 1");
+  }
+
+  @Test
+  void trendsAreReleasedTenMinutesAfterTheLastScrape() {
+    cluster.hasOpenTransaction = true;
+    ManualClock clock = new ManualClock(SystemClock.INSTANCE.nowMs());
+    ClusterMetrics metrics =
+        new ClusterMetrics(new ClusterReader(cluster, new BrokerId(1), Runnable::run), clock);
+    assertThat(hasTrend(metrics)).isFalse();
+
+    for (int scrape = 0; scrape < 2; scrape++) {
+      clock.advanceMs(599_999);
+      metrics.releaseIfUnused();
+      assertThat(hasTrend(metrics)).isTrue();
+    }
+
+    clock.advanceMs(600_000);
+    metrics.releaseIfUnused();
+    assertThat(hasTrend(metrics)).isFalse();
+  }
+
+  private static boolean hasTrend(ClusterMetrics metrics) {
+    GroupLag group = metrics.read().toCompletableFuture().join().lags().groups().get(0);
+    return group.catchUpSeconds() != null;
   }
 
   private List<String> lines() {

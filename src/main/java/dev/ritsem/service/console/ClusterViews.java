@@ -107,11 +107,11 @@ final class ClusterViews {
     String subject = "history of " + series;
     boolean isVisible =
         series.startsWith(ClusterHistory.GROUPS)
-            ? VisibleParts.requireGroup(
-                    call, groups, series.substring(ClusterHistory.GROUPS.length()), subject)
-                .partitions()
-                .stream()
-                .allMatch(one -> VisibleParts.mayDescribe(call, one.topic()))
+            ? VisibleParts.seesAllTopicsOf(
+                call,
+                VisibleParts.requireGroup(
+                    call, groups, series.substring(ClusterHistory.GROUPS.length()), subject),
+                known)
             : series.equals(ClusterHistory.RECORDS)
                 && call.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE);
     if (!isVisible) {

@@ -55,6 +55,22 @@ final class VisibleParts {
                             .formatted(subject, String.join("; ", missing(call, all)))));
   }
 
+  /**
+   * Whether the user may describe all topics of a group. Refuses with 503 if that is not known: a
+   * group without a lag may have topics beyond those that were read.
+   */
+  static boolean seesAllTopicsOf(HttpCall call, GroupLag group, ClusterState known) {
+    if (!group.partitions().stream().allMatch(one -> mayDescribe(call, one.topic()))) {
+      return false;
+    }
+    if (group.lag() == null && of(call, known).topics().size() < known.topics().size()) {
+      throw new HttpException(
+          HttpURLConnection.HTTP_UNAVAILABLE,
+          "The history of this group cannot be shown while its lag is unknown");
+    }
+    return true;
+  }
+
   static BalanceReport of(HttpCall call, BalanceReport all) {
     return BalanceReport.of(
         all.status(),

@@ -84,6 +84,8 @@ class ConsolePermissionsTest {
   /** Further groups of the cluster. */
   private final List<ListedGroup> moreGroups = new ArrayList<>();
 
+  private boolean areOffsetsUnknown;
+
   private final BrokerClient brokers =
       (broker, api, request, version) -> respond(api, request).thenApply(this::withMoreGroups);
   private final ClusterReader reader = new ClusterReader(brokers, new BrokerId(1), Runnable::run);
@@ -272,6 +274,13 @@ class ConsolePermissionsTest {
   }
 
   private ApiMessage withMoreGroups(ApiMessage response) {
+    if (areOffsetsUnknown && response instanceof OffsetFetchResponseData offsets) {
+      offsets
+          .groups()
+          .forEach(
+              group ->
+                  group.setTopics(List.of()).setErrorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code()));
+    }
     return response instanceof ListGroupsResponseData listed
         ? listed.setGroups(Stream.concat(listed.groups().stream(), moreGroups.stream()).toList())
         : response;
@@ -293,6 +302,13 @@ class ConsolePermissionsTest {
           .isEqualTo(shown(path + "unheard", false));
     }
     assertThat(shown("/api/find", false)).contains("Some groups could not be searched");
+  }
+
+  @Test
+  void theHistoryOfAGroupWithUnknownOffsetsMayIncludeHiddenTopics() {
+    areOffsetsUnknown = true;
+
+    assertThat(shown("/api/history/groups/" + GROUP, false)).contains("while its lag is unknown");
   }
 
   @Test

@@ -95,8 +95,11 @@ final class UndecidedTransactions {
   /** Returns the offset from which on the records must be read. */
   private long beginAtSnapshot(long upTo) throws IOException {
     NavigableSet<Long> offsets = snapshots.offsets();
-    offsets.add(view.history().firstBase());
-    for (long offset : offsets.headSet(upTo, true).descendingSet()) {
+    long firstBase = view.history().firstBase();
+    offsets.add(firstBase);
+    // A snapshot can outlast its segment, and with it the markers of its open transactions.
+    for (long offset :
+        offsets.subSet(firstBase, true, Math.max(firstBase, upTo), true).descendingSet()) {
       List<ProducerListing> transactions = openInSnapshot(offset);
       if (transactions != null) {
         long from = offset;

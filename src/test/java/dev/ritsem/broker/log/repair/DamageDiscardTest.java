@@ -11,6 +11,7 @@ import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.TestBatches;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.recovery.ProducerSnapshots;
 import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.ControlRecordType;
@@ -73,6 +74,29 @@ class DamageDiscardTest extends LogFixture {
 
     assertThatThrownBy(() -> transactions.after(lost.get(1))).hasMessageContaining("more damage");
     assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
+  @Test
+  void aSnapshotBeforeTheFirstSegmentOpensNoTransaction() throws IOException {
+    ProducerSnapshots snapshots = new ProducerSnapshots(disk, DIRECTORY, ID);
+    write(1, 0);
+    log.roll();
+    byte[] withOpenTransaction = disk.content(snapshots.at(1));
+    end(1, ControlRecordType.COMMIT);
+    log.roll();
+    write(2, 0);
+    write(3, 0);
+    log.flush();
+    log.advanceHighWatermark(Long.MAX_VALUE);
+    log.deleteRecordsBefore(2);
+    assertThat(log.applyRetention()).isEqualTo(2);
+    damage(3);
+    disk.put(snapshots.at(1), withOpenTransaction);
+    snapshots.remove(2);
+
+    assertThat(new UndecidedTransactions(disk, log).after(SegmentPatch.forDamageOf(log).get(0)))
+        .extracting(UndecidedTransactions.Undecided::producerId)
+        .containsExactly(2L);
   }
 
   @Test

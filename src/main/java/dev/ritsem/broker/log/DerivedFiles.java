@@ -17,6 +17,7 @@ import dev.ritsem.broker.log.segment.Segment;
 import dev.ritsem.broker.log.segment.SegmentHealth;
 import dev.ritsem.broker.log.segment.SegmentIndexer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -243,8 +244,9 @@ public final class DerivedFiles {
     try {
       disk.open(LogFileNames.file(log.directory(), offset, LogFileNames.REPLAY)).close();
       disk.forceDirectory(log.directory());
-      snapshots().writeCopy(offset, history, producers);
-      snapshots().writeDurably(offset, history, producers);
+      ByteBuffer content = snapshots().encode(offset, history, producers);
+      snapshots().writeCopy(offset, content);
+      snapshots().writeDurably(offset, history, content);
     } catch (IOException e) {
       throw new LogIoException("write", snapshots().at(offset), e);
     }
@@ -305,14 +307,18 @@ public final class DerivedFiles {
         throw new NoSuchFileException(snapshots().at(offset).toString());
       }
       LOG.info("{} is damaged or missing; rebuilding it from the records", snapshots().at(offset));
-      try (ReplayTurn turn = new ReplayTurn()) {
-        ProducerStates producers = new ProducerStates(log.id().topicPartition());
-        long firstDamaged =
-            replay(view, view.floor(offset - 1), producers, turn, Long.MAX_VALUE)
-                .upTo(offset, snapshots().offsets());
-        log.integrity().replayedAcross(firstDamaged);
-        snapshots().writeDurably(offset, view.history(), producers.all());
-      }
+      snapshots().writeDurably(offset, view.history(), replayedSnapshot(view, offset));
+    }
+  }
+
+  private ByteBuffer replayedSnapshot(PublishedView view, long offset) throws IOException {
+    try (ReplayTurn turn = new ReplayTurn()) {
+      ProducerStates producers = new ProducerStates(log.id().topicPartition());
+      long firstDamaged =
+          replay(view, view.floor(offset - 1), producers, turn, Long.MAX_VALUE)
+              .upTo(offset, snapshots().offsets());
+      log.integrity().replayedAcross(firstDamaged);
+      return snapshots().encode(offset, view.history(), producers.all());
     }
   }
 

@@ -120,7 +120,12 @@ public final class LogProducers {
       return 0;
     }
     try {
-      int expired = states.expireEarly(log.nowMs(), ages.confirmUpTo(oldBefore, logEndOffset()));
+      long nowMs = log.nowMs();
+      long confirmed = ages.confirmUpTo(oldBefore, logEndOffset());
+      int expired = states.expireEarly(nowMs, confirmed);
+      if (confirmed > 0) {
+        noteEarlyExpiry(nowMs);
+      }
       if (expired > 0) {
         log.producersExpired();
       }
@@ -128,6 +133,14 @@ public final class LogProducers {
     } catch (IOException e) {
       LOG.warn("{}: no producers expire early, because {}", log.directory(), e.getMessage());
       return 0;
+    }
+  }
+
+  private void noteEarlyExpiry(long nowMs) {
+    try {
+      snapshots.expiredEarlyAt(nowMs);
+    } catch (IOException e) {
+      LOG.warn("{}: expired producers may return, because {}", log.directory(), e.getMessage());
     }
   }
 

@@ -4,7 +4,6 @@ import dev.ritsem.broker.log.damage.SetAsideRecords;
 import dev.ritsem.broker.log.epoch.LeaderEpochs;
 import dev.ritsem.broker.log.flush.LeaderEpochFile;
 import dev.ritsem.broker.log.flush.LogFlusher;
-import dev.ritsem.broker.log.producer.ProducerState;
 import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.broker.log.read.LogHistory;
 import dev.ritsem.broker.log.read.PublishedView;
@@ -14,8 +13,8 @@ import dev.ritsem.broker.log.recovery.ProducerSnapshots;
 import dev.ritsem.broker.log.recovery.ReplayTurn;
 import dev.ritsem.broker.log.segment.GapMark;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -135,13 +134,20 @@ final class LogTruncation {
   void restartAt(RemoteStart start) {
     LeaderEpochs known = start.epochs();
     long offset = start.startOffset();
-    try (ReplayTurn turn = new ReplayTurn()) {
-      turn.awaitFor(start.producerCount());
-      List<ProducerState> remote = start.producers();
-      truncate(log.logStartOffset(), start.logStartOffset(), () -> empty(offset, known, remote));
-    }
+    ByteBuffer remote = snapshotOf(start, known);
+    truncate(log.logStartOffset(), start.logStartOffset(), () -> empty(offset, known, remote));
     // Only committed records are copied.
     log.advanceHighWatermark(offset);
+  }
+
+  private ByteBuffer snapshotOf(RemoteStart start, LeaderEpochs known) {
+    try (ReplayTurn turn = new ReplayTurn()) {
+      turn.awaitFor(start.producerCount());
+      LogHistory history = new LogHistory(chain.list(), known);
+      return snapshots.encode(start.startOffset(), history, start.producers());
+    } catch (IOException e) {
+      throw log.breakDown("a truncation could not begin", e);
+    }
   }
 
   /** See {@link Log#setAsideAll}. */
@@ -215,11 +221,10 @@ final class LogTruncation {
     return offset;
   }
 
-  private long empty(long offset, LeaderEpochs known, List<ProducerState> remote)
-      throws IOException {
+  private long empty(long offset, LeaderEpochs known, ByteBuffer remote) throws IOException {
     // They come first: a log that begins here without them would take repeated batches again.
     LogHistory history = new LogHistory(chain.list(), known);
-    snapshots.writeCopy(offset, history, remote);
+    snapshots.writeCopy(offset, remote);
     snapshots.writeDurably(offset, history, remote);
     epochs.replace(known);
     chain.restartAt(offset, null, log.config(), log.nowMs());

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
@@ -121,17 +120,12 @@ public final class ProducerSnapshotFile {
     return decode(extent, file, whole);
   }
 
-  /**
-   * Reads a snapshot piece by piece, and refuses that of other records. Blocks.
-   *
-   * @param beforeDecoding gets the number of producers
-   */
+  /** Reads a snapshot piece by piece, and refuses that of other records. Blocks. */
   public static List<ProducerState> read(
-      DiskFile open, Path file, long offset, Origin expected, IntConsumer beforeDecoding)
-      throws IOException {
+      DiskFile open, Path file, long offset, Origin expected, Room room) throws IOException {
     Extent extent = check(open, file, offset, expected);
-    beforeDecoding.accept(extent.producers());
-    return decode(extent, file, new FilePieces(open, file));
+    room.awaitFor(extent.producers());
+    return decode(extent, file, new FilePieces(open, file, PRODUCERS_AT));
   }
 
   /**
@@ -140,17 +134,31 @@ public final class ProducerSnapshotFile {
    * @return the number of producers
    */
   public static int verify(ByteBuffer content, Path file, long offset) throws CorruptFileException {
-    return check(content, file, offset).producers();
+    Extent extent = check(content, file, offset);
+    ByteBuffer batches = content.duplicate().position((int) extent.batchesAt());
+    Pieces<CorruptFileException> whole = bytes -> batches;
+    checkBatches(extent, file, whole);
+    return extent.producers();
   }
 
   /** Checks a snapshot piece by piece, without decoding it. Blocks. */
   public static void verify(DiskFile open, Path file, long offset, Origin expected)
       throws IOException {
-    Extent unused = check(open, file, offset, expected);
+    Extent extent = check(open, file, offset, expected);
+    checkBatches(extent, file, new FilePieces(open, file, extent.batchesAt()));
+  }
+
+  /** The memory for the producers of a snapshot. */
+  public interface Room {
+    void awaitFor(int producers) throws IOException;
   }
 
   /** How many entries of each kind a snapshot has. */
-  private record Extent(int producers, long batches) {}
+  private record Extent(int producers, long batches) {
+    long batchesAt() {
+      return PRODUCERS_AT + ((long) producers * PRODUCER_BYTES);
+    }
+  }
 
   /** The entries of a snapshot, in order. */
   private interface Pieces<E extends IOException> {
@@ -162,9 +170,10 @@ public final class ProducerSnapshotFile {
     private final DiskFile open;
     private final Path file;
     private final ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES).limit(0);
-    private long position = PRODUCERS_AT;
+    private long position;
 
-    FilePieces(DiskFile open, Path file) {
+    FilePieces(DiskFile open, Path file, long position) {
+      this.position = position;
       this.open = open;
       this.file = file;
     }
@@ -190,17 +199,33 @@ public final class ProducerSnapshotFile {
     }
     for (long i = 0; i < extent.batches(); i++) {
       ByteBuffer batch = pieces.next(BATCH_BYTES);
-      int number = batch.getInt();
-      if (number < 0 || number >= count) {
-        throw new CorruptFileException(
-            file,
-            "a batch refers to producer index " + number + ", but the producer count is " + count);
-      }
       producers
-          .get(number)
+          .get(readNumber(batch, count, file))
           .restoreEarlier(batch.getInt(), batch.getLong(), batch.getInt(), batch.getLong());
     }
     return producers;
+  }
+
+  private static <E extends IOException> void checkBatches(
+      Extent extent, Path file, Pieces<E> batches) throws E, CorruptFileException {
+    for (long i = 0; i < extent.batches(); i++) {
+      ByteBuffer batch = batches.next(BATCH_BYTES);
+      int next = batch.position() + BATCH_BYTES;
+      int unused = readNumber(batch, extent.producers(), file);
+      batch.position(next);
+    }
+  }
+
+  /** Reads to which of the producers a batch belongs. */
+  private static int readNumber(ByteBuffer batch, int count, Path file)
+      throws CorruptFileException {
+    int number = batch.getInt();
+    if (number < 0 || number >= count) {
+      throw new CorruptFileException(
+          file,
+          "a batch refers to producer index " + number + ", but the producer count is " + count);
+    }
+    return number;
   }
 
   private static Extent check(ByteBuffer content, Path file, long offset)

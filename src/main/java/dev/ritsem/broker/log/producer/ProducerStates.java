@@ -493,14 +493,25 @@ public final class ProducerStates {
    *
    * @param known the producers before the replay. They stay, because one that copies old records
    *     looks idle, and may be about to repeat a batch
-   * @param oldBefore producers have {@linkplain #expireEarly expired early} by this offset. Those
-   *     without records stay, because they may have come after it
    */
-  public void expireAgain(long nowMs, long expirationMs, Set<Long> known, long oldBefore) {
+  public void expireAgain(long nowMs, long expirationMs, Set<Long> known) {
     removeIf(
         producer ->
-            (nowMs - producer.lastTimestamp() >= expirationMs
-                    || (producer.batchCount() > 0 && isIdleForAnHour(producer, nowMs, oldBefore)))
+            nowMs - producer.lastTimestamp() >= expirationMs
+                && !known.contains(producer.producerId()));
+  }
+
+  /**
+   * Like {@link #expireAgain}, for those that {@link #expireEarly} has removed. Those without
+   * records stay, because they may have come later.
+   *
+   * @param thenMs the time of that call: the producers that it has spared may be idle by now
+   */
+  public void expireEarlyAgain(long thenMs, long oldBefore, Set<Long> known) {
+    removeIf(
+        producer ->
+            producer.batchCount() > 0
+                && isIdleForAnHour(producer, thenMs, oldBefore)
                 && !known.contains(producer.producerId()));
   }
 

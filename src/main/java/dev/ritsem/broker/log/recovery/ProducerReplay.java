@@ -129,9 +129,12 @@ public final class ProducerReplay {
    * @param known see {@link ProducerStates#expireAgain}
    */
   public void expireAgain(long nowMs, Set<Long> known) throws IOException {
-    long oldBefore =
-        producers.size() > ProducerStates.FEW ? snapshots.newestConfirmed(endOffset, history) : 0;
-    producers.expireAgain(nowMs, config.producerIdExpirationMs(), known, oldBefore);
+    producers.expireAgain(nowMs, config.producerIdExpirationMs(), known);
+    long earlyMs = producers.size() > ProducerStates.FEW ? snapshots.earlyExpiryMs() : 0;
+    if (earlyMs > 0) {
+      long oldBefore = snapshots.newestConfirmed(endOffset, history);
+      producers.expireEarlyAgain(Math.min(earlyMs, nowMs), oldBefore, known);
+    }
   }
 
   /** Returns the offset from which on the batches must be replayed. */

@@ -13,6 +13,7 @@ import dev.ritsem.broker.log.producer.ProducerState;
 import dev.ritsem.broker.log.read.LogHistory;
 import dev.ritsem.broker.log.segment.Segment;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,6 +32,9 @@ public final class ProducerSnapshots {
 
   /** The modification time of a {@linkplain #confirm confirmed} snapshot: 1 January 2000. */
   private static final long CONFIRMED_MS = 946_684_800_000L;
+
+  /** An empty file, last modified when producers last expired early. Kafka ignores this name. */
+  private static final String EARLY_EXPIRY = "producers.expired";
 
   private final Disk disk;
   private final Path directory;
@@ -100,6 +104,9 @@ public final class ProducerSnapshots {
       Origin expected = origin(offset, history);
       try {
         return reading.of(open, file, expected);
+      } catch (InterruptedIOException e) {
+        // This says nothing about the file.
+        throw e;
       } catch (IOException e) {
         throw CorruptFileException.unlessPassing(file, e);
       }
@@ -144,8 +151,13 @@ public final class ProducerSnapshots {
 
   public void writeDurably(long offset, LogHistory history, Collection<ProducerState> producers)
       throws IOException {
+    writeDurably(offset, history, encode(offset, history, producers));
+  }
+
+  /** Writes an {@linkplain #encode encoded} snapshot. */
+  public void writeDurably(long offset, LogHistory history, ByteBuffer content) throws IOException {
     boolean wasConfirmed = isConfirmed(offset) && hasOriginal(offset, history);
-    AtomicFile.replaceDurably(disk, at(offset), encode(offset, history, producers));
+    AtomicFile.replaceDurably(disk, at(offset), content.duplicate());
     if (wasConfirmed) {
       confirm(offset);
     }
@@ -164,13 +176,28 @@ public final class ProducerSnapshots {
     }
   }
 
-  /** Does not wait for the disk: the original is durable, and a scrub restores a lost copy. */
-  public void writeCopy(long offset, LogHistory history, Collection<ProducerState> producers)
-      throws IOException {
-    AtomicFile.replace(disk, copyAt(offset), encode(offset, history, producers));
+  /** Notes when producers have expired by the newest confirmed snapshot. Writes no content. */
+  public void expiredEarlyAt(long nowMs) throws IOException {
+    Path file = directory.resolve(EARLY_EXPIRY);
+    if (!disk.exists(file)) {
+      disk.open(file).close();
+    }
+    disk.setLastModifiedMs(file, nowMs);
   }
 
-  private ByteBuffer encode(long offset, LogHistory history, Collection<ProducerState> producers)
+  /** The time of the last {@link #expiredEarlyAt}; 0 if none is known. */
+  long earlyExpiryMs() throws IOException {
+    Path file = directory.resolve(EARLY_EXPIRY);
+    return disk.exists(file) ? disk.lastModifiedMs(file) : 0;
+  }
+
+  /** Does not wait for the disk: the original is durable, and a scrub restores a lost copy. */
+  public void writeCopy(long offset, ByteBuffer content) throws IOException {
+    AtomicFile.replace(disk, copyAt(offset), content.duplicate());
+  }
+
+  /** The content of a snapshot, which takes far less memory than its producers. */
+  public ByteBuffer encode(long offset, LogHistory history, Collection<ProducerState> producers)
       throws IOException {
     return ProducerSnapshotFile.encode(offset, origin(offset, history), producers);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogFixture;
+import dev.ritsem.broker.log.RemoteStart;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.TestBatches;
 import dev.ritsem.broker.log.config.LogConfig;
@@ -13,12 +14,17 @@ import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.manifest.OpenState;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +81,34 @@ class StaleSnapshotTest {
     assertThat(fixture.log.view().logEndOffset()).isEqualTo(3_000);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 1_000})
+  void aBatchOfAnUnlistedProducerFailsTheVerification(int number) throws IOException {
+    fixture.config = LogConfig.defaults();
+    fixture.closeAndReopen();
+    appendThreeBatchesEach();
+    fixture.log.roll();
+    ProducerSnapshots snapshots =
+        new ProducerSnapshots(fixture.disk, LogFixture.DIRECTORY, LogFixture.ID);
+    ByteBuffer content = ByteBuffer.wrap(fixture.disk.content(snapshots.at(3_000)));
+    remoteStart(3_000, content).verify();
+    assertThat(snapshots.hasOriginal(3_000, fixture.log.published().history())).isTrue();
+
+    // The last batch, before the origin.
+    content.putInt(content.limit() - 16 - 28, number);
+    CRC32C checksum = new CRC32C();
+    checksum.update(content.slice(6, content.limit() - 6));
+    fixture.disk.put(snapshots.at(3_000), content.putInt(2, (int) checksum.getValue()).array());
+
+    assertThatThrownBy(remoteStart(3_000, content)::verify).hasMessageContaining("producer index");
+    assertThat(snapshots.hasOriginal(3_000, fixture.log.published().history())).isFalse();
+  }
+
+  private static RemoteStart remoteStart(long offset, ByteBuffer snapshot) {
+    ByteBuffer state = ByteBuffer.allocate(Integer.BYTES + snapshot.limit()).putInt(0);
+    return new RemoteStart(0, offset, state.put(snapshot.duplicate()).flip());
+  }
+
   private void appendThreeBatchesEach() {
     for (int i = 0; i < 3_000; i++) {
       fixture.log.appendAsLeader(TestBatches.idempotent(i / 3, 0, i % 3, LogFixture.NOW_MS, 1), 0);
@@ -92,16 +126,47 @@ class StaleSnapshotTest {
     try (ReplayTurn first = new ReplayTurn()) {
       first.awaitFor(MANY);
       thread.start();
-      while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
+      while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
         Thread.onSpinWait();
       }
       assertThat(second).isNotDone();
       assertThat(large.footprint().producerCount()).isLessThan(MANY);
       assertEndsOnAnotherThread(() -> small.truncateTo(101));
+      assertThat(ReplayTurn.PROCESS.isTaken()).as("the small replay has not outwaited it").isTrue();
     }
 
     assertThat(second.get(30, TimeUnit.SECONDS)).isTrue();
     assertThat(large.producers().listing()).isEmpty();
+  }
+
+  @Test
+  void aRestartHoldsNoTurnWhileItWritesItsSnapshot() throws IOException {
+    SimulatedDisk source = new SimulatedDisk();
+    Log unused = truncatable(source, MANY, /* hasSnapshot= */ true);
+    byte[] snapshot =
+        source.content(
+            LogFileNames.file(LogFixture.DIRECTORY, MANY, LogFileNames.PRODUCER_SNAPSHOT));
+    List<Boolean> held = new ArrayList<>();
+    fixture.disk.beforeForce(() -> held.add(ReplayTurn.PROCESS.isTaken()));
+
+    fixture.log.truncateFullyAndStartAt(remoteStart(MANY, ByteBuffer.wrap(snapshot)));
+
+    assertThat(held).containsOnly(false);
+  }
+
+  @Test
+  void anInterruptedWaitDoesNotMakeASnapshotLookDamaged() {
+    SimulatedDisk disk = new SimulatedDisk();
+    Log log = truncatable(disk, MANY, /* hasSnapshot= */ true);
+    ProducerSnapshots snapshots = new ProducerSnapshots(disk, log.directory(), log.id());
+
+    Thread.currentThread().interrupt();
+    try (ReplayTurn turn = new ReplayTurn()) {
+      assertThatThrownBy(() -> snapshots.read(MANY, log.published().history(), turn))
+          .isInstanceOf(InterruptedIOException.class);
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
   }
 
   @Test
@@ -112,6 +177,7 @@ class StaleSnapshotTest {
     disk.lose(LogFileNames.file(LogFixture.DIRECTORY, MANY, LogFileNames.PRODUCER_SNAPSHOT));
     disk.beforeOpen(() -> disk.refuseOpen(failing.footprint().producerCount() == MANY));
     assertThatThrownBy(() -> failing.truncateTo(MANY + 1)).isInstanceOf(RuntimeException.class);
+    assertThat(ReplayTurn.PROCESS.isTaken()).isFalse();
 
     Log next = truncatable(new SimulatedDisk(), MANY, /* hasSnapshot= */ true);
     assertEndsOnAnotherThread(() -> next.truncateTo(MANY + 1));

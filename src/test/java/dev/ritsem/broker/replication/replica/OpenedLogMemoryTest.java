@@ -15,10 +15,13 @@ import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.producer.ProducerListing;
+import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.wire.record.ControlRecordType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,11 +51,95 @@ class OpenedLogMemoryTest extends LogFixture {
     addProducers(1);
     killAndReopen();
 
-    new LogMemory(MemoryBudget.unlimited()).restored(log);
     assertThat(log.producers().listing()).hasSize(1);
+  }
+
+  @Test
+  void returnedProducersExpireAgainOnlyIfMemoryIsShort() {
+    addProducers(PRODUCERS);
+    clock.advanceMs(HOUR_MS);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    addProducers(1);
+    disk.lose(DIRECTORY.resolve("producers.expired"));
+    killAndReopen();
+
+    new LogMemory(MemoryBudget.unlimited()).restored(log);
+    assertThat(log.producers().listing()).hasSize(PRODUCERS + 1);
 
     overfillBudget();
     assertThat(log.producers().listing()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void producersThatAShortageHasSparedSurviveARestart(boolean isKilled) {
+    addProducers(PRODUCERS);
+    log.appendAsLeader(TestBatches.transactional(997, 0, 0, clock.nowMs(), 1), 0);
+    log.appendAsLeader(TestBatches.transactional(998, 0, 0, clock.nowMs(), 1), 0);
+    log.appendAsLeader(TestBatches.idempotent(999, 0, 0, clock.nowMs() + MINUTE_MS, 1), 0);
+    log.producers().expire(/* isCrowded= */ true);
+    clock.advanceMs(10 * MINUTE_MS);
+    log.appendAsLeader(TestBatches.marker(997, ControlRecordType.COMMIT, clock.nowMs()), 0);
+    clock.advanceMs(50 * MINUTE_MS);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    log.appendAsLeader(TestBatches.marker(998, ControlRecordType.COMMIT, clock.nowMs()), 0);
+    addProducers(PRODUCERS);
+    clock.advanceMs(2 * HOUR_MS);
+    assertThat(log.producers().expire(/* isCrowded= */ false)).isZero();
+    List<ProducerListing> before = log.producers().listing();
+
+    if (isKilled) {
+      killAndReopen();
+    } else {
+      closeAndReopen();
+    }
+
+    assertThat(log.producers().listing()).containsExactlyInAnyOrderElementsOf(before);
+  }
+
+  /** From 10,000 on, a log writes snapshots for a shortage that may come. */
+  @ParameterizedTest
+  @ValueSource(ints = {ProducerStates.FEW, PRODUCERS, 10_000})
+  void withoutAShortageProducersStayForTheirWholeExpiration(int producers) {
+    addProducers(producers);
+    Runnable truncation =
+        () -> {
+          log.appendAsLeader(TestBatches.of(clock.nowMs(), "truncated"), 0);
+          log.truncateTo(producers);
+        };
+    Runnable wakeUp =
+        () -> {
+          log.advanceHighWatermark(Long.MAX_VALUE);
+          // Only a log with few producers becomes idle.
+          if (producers <= ProducerStates.FEW) {
+            log.close();
+            log = open(Objects.requireNonNull(log.closed()).openState());
+          }
+        };
+    Runnable retention =
+        () -> {
+          log.roll();
+          log.flush();
+          log.advanceHighWatermark(Long.MAX_VALUE);
+          deleteAllRecords();
+          clock.advanceMs(2 * MINUTE_MS);
+          log.removeDeletedFiles();
+        };
+    List<Runnable> replays = List.of(this::killAndReopen, this::closeAndReopen, truncation, wakeUp);
+    for (Runnable step :
+        Stream.of(replays, List.of(retention), replays).flatMap(List::stream).toList()) {
+      clock.advanceMs(2 * HOUR_MS);
+      log.producers().expire(/* isCrowded= */ false);
+      step.run();
+      new LogMemory(MemoryBudget.unlimited()).restored(log);
+      assertThat(log.footprint().producerCount()).isEqualTo(producers);
+    }
+
+    clock.advanceMs(LONG_AGO_MS + config.producerIdExpirationMs() - 1 - clock.nowMs());
+    closeAndReopen();
+    assertThat(log.producers().expire(/* isCrowded= */ false)).isZero();
+    clock.advanceMs(1);
+    assertThat(log.producers().expire(/* isCrowded= */ false)).isEqualTo(producers);
   }
 
   /** From 50,000 on, a log expires producers early even if the node has room. */

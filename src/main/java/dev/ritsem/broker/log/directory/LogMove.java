@@ -416,6 +416,8 @@ public final class LogMove implements LogWork {
         read = input.read(buffer.clear(), position);
         output.write(buffer.flip(), position);
       }
+      // That of a producer snapshot says which producers have expired early.
+      disk.setLastModifiedMs(copy.resolve(file.getFileName()), disk.lastModifiedMs(file));
       output.force();
     }
   }

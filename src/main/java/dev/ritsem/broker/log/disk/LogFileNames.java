@@ -36,6 +36,9 @@ public final class LogFileNames {
   public static final String LEADER_EPOCHS = "leader-epoch-checkpoint";
   public static final String PARTITION_METADATA = "partition.metadata";
 
+  /** An empty file, last modified when producers last expired early. Kafka ignores this name. */
+  public static final String EARLY_EXPIRY = "producers.expired";
+
   /** Suffix of the directory of a deleted partition. */
   public static final String DELETED_DIRECTORY = "-delete";
 

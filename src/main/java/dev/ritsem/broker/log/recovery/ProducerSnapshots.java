@@ -33,9 +33,6 @@ public final class ProducerSnapshots {
   /** The modification time of a {@linkplain #confirm confirmed} snapshot: 1 January 2000. */
   private static final long CONFIRMED_MS = 946_684_800_000L;
 
-  /** An empty file, last modified when producers last expired early. Kafka ignores this name. */
-  private static final String EARLY_EXPIRY = "producers.expired";
-
   private final Disk disk;
   private final Path directory;
   private final int partitionHash;
@@ -178,7 +175,7 @@ public final class ProducerSnapshots {
 
   /** Notes when producers have expired by the newest confirmed snapshot. Writes no content. */
   public void expiredEarlyAt(long nowMs) throws IOException {
-    Path file = directory.resolve(EARLY_EXPIRY);
+    Path file = directory.resolve(LogFileNames.EARLY_EXPIRY);
     if (!disk.exists(file)) {
       disk.open(file).close();
     }
@@ -187,7 +184,7 @@ public final class ProducerSnapshots {
 
   /** The time of the last {@link #expiredEarlyAt}; 0 if none is known. */
   long earlyExpiryMs() throws IOException {
-    Path file = directory.resolve(EARLY_EXPIRY);
+    Path file = directory.resolve(LogFileNames.EARLY_EXPIRY);
     return disk.exists(file) ? disk.lastModifiedMs(file) : 0;
   }
 

@@ -17,8 +17,13 @@ public final class ReplayTurn implements AutoCloseable {
   /** Some 1.4 MB, on each thread that replays. */
   private static final int SMALL_PRODUCERS_MAX = 5_000;
 
+  /**
+   * Far above a replay on a healthy disk, and far below the time in which a disk counts as hung.
+   */
+  private static final Duration LAPSE = Duration.ofSeconds(2);
+
   /** One for the process, like the heap. */
-  static final Line PROCESS = new Line(Duration.ofSeconds(2));
+  static final Line PROCESS = new Line(LAPSE);
 
   /** The replays that wait. Only the first one waits for the holder, so a lapse admits only one. */
   static final class Line {

@@ -124,6 +124,23 @@ class LogMoveTest {
     assertThat(disk.durableCopy().content(moved)).isEqualTo(rest);
   }
 
+  /** They say which producers have expired early. */
+  @Test
+  void modificationTimesAreMovedToo() throws IOException {
+    List<LogDirectory> both = directories(disk, FROM, TO);
+    Log log = open(disk, both.get(0));
+    Path stamp = log.directory().resolve(LogFileNames.EARLY_EXPIRY);
+    disk.put(stamp, new byte[0]);
+    disk.setLastModifiedMs(stamp, 12_345);
+    LogMove move = new LogMove(disk, log, both.get(0), both.get(1));
+    log.close();
+
+    move.complete();
+
+    Path moved = both.get(1).pathOf(ID.topicPartition()).resolve(stamp.getFileName());
+    assertThat(disk.lastModifiedMs(moved)).isEqualTo(12_345);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aCopyOutlivesAnOriginalThatIsCutOrLost(boolean isLost) throws IOException {

@@ -18,6 +18,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -210,6 +211,12 @@ public final class HttpServer {
     return new ServerBootstrap()
         .group(loop)
         .channel(NioServerSocketChannel.class)
+        // A round of the loop may be long. With Netty's 16 per round, a flood would fill the
+        // kernel's
+        // queue, in which no address has a fair share.
+        .option(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(OpenConnections.MAX))
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, EVENT_BYTES_MAX)
         .childOption(ChannelOption.RECVBUF_ALLOCATOR, reads)
         .childHandler(

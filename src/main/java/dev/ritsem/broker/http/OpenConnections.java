@@ -14,7 +14,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * ones first.
  */
 final class OpenConnections {
-  private static final int MAX = 256;
+  /** Of unauthenticated clients, and as many of users. */
+  static final int MAX = 256;
+
   private static final int OF_OWNER_MAX = 128;
 
   /** The place of a connection among the unauthenticated ones; null after its login. */

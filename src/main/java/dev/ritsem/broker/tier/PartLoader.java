@@ -204,12 +204,22 @@ final class PartLoader {
   /** Returns null if the object is missing or too short, or if there is no room for a prefetch. */
   private @Nullable ByteBuffer download(int position, int size, boolean goesOn)
       throws IOException, RemoteStorageException {
+    node.cache().beginDownload(size);
+    try {
+      return transfer(position, size, goesOn);
+    } finally {
+      node.cache().endDownload(size);
+    }
+  }
+
+  private @Nullable ByteBuffer transfer(int position, int size, boolean goesOn)
+      throws IOException, RemoteStorageException {
     ByteBuffer memory = node.cache().allocate(size, keep);
     if (memory == null) {
       if (keep != null) {
         return null;
       }
-      throw new IOException("pending responses are using all the memory for remote records");
+      throw new CacheFullException();
     }
     boolean filled = false;
     try {

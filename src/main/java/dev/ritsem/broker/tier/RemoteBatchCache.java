@@ -4,6 +4,7 @@ import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.RecordsSlice;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +52,34 @@ final class RemoteBatchCache {
   /** Bytes of the unreleased copies that are larger than a part. */
   private final AtomicLong largeCopyBytes = new AtomicLong();
 
+  /** The memory that responses cannot keep, in parts. */
+  private final Semaphore forDownloads;
+
   RemoteBatchCache(long bytesMax) {
     // Enough for two downloads at once.
     this.bytesMax = Math.max(3L * PART_BYTES, bytesMax);
+    this.forDownloads = new Semaphore(downloadsMax(), /* fair= */ true);
+  }
+
+  /**
+   * Blocks until earlier downloads leave room for this one, which counts as all the parts that its
+   * size takes. With at most {@link #downloadsMax} threads, only large batches cause a wait.
+   */
+  void beginDownload(int size) throws InterruptedIOException {
+    try {
+      forDownloads.acquire(partsOf(size));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the node is stopping");
+    }
+  }
+
+  void endDownload(int size) {
+    forDownloads.release(partsOf(size));
+  }
+
+  private int partsOf(int size) {
+    return Math.min(downloadsMax(), 1 + (size - 1) / PART_BYTES);
   }
 
   /**
@@ -254,8 +281,9 @@ final class RemoteBatchCache {
     return size > PART_BYTES && mustCopy(part) && largeCopyBytes.get() + size > bytesMax;
   }
 
+  /** A part can have readers beyond the limit, who borrow or copy it; no response joins them. */
   private boolean mustCopy(RemoteBatches part) {
-    return !part.hasReaders() && bytesInUse + part.memory().capacity() > bytesMax / 2;
+    return bytesInUse + (part.hasReaders() ? 0 : part.memory().capacity()) > bytesMax / 2;
   }
 
   /** A connection is charged only after the copy is made, which is too late for a large one. */

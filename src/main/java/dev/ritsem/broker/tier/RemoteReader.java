@@ -300,6 +300,14 @@ final class RemoteReader {
       load.run();
       underWay.remove(wanted, download);
       download.complete(null);
+    } catch (CacheFullException e) {
+      // Readers that come during the pause share it.
+      Callbacks.onComplete(
+          services.calls().pause(),
+          (over, failure) -> {
+            underWay.remove(wanted, download);
+            download.complete(null);
+          });
     } catch (Throwable failure) {
       HeapExhaustion.report(failure);
       metrics.count(topic, Event.FETCH_ERRORS, 1);

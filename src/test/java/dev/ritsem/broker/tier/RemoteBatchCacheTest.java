@@ -67,6 +67,20 @@ class RemoteBatchCacheTest {
   }
 
   @Test
+  void responsesThatJoinABriefReaderStopNoDownload() throws IOException {
+    for (int offset = 0; offset < PARTS; offset++) {
+      download(offset);
+      LogRead brief = Objects.requireNonNull(cache.borrow(SEGMENT, offset, Long.MAX_VALUE));
+      assertThat(read(offset).sizeInBytes()).isPositive();
+      brief.records().release();
+    }
+
+    for (int i = 0; i < cache.downloadsMax(); i++) {
+      assertThat(cache.allocate(1, null)).isNotNull();
+    }
+  }
+
+  @Test
   void aBatchThatIsLargerThanAPartIsNotCopiedForEachReader() throws IOException {
     int size = (PARTS / 2 + 1) * RemoteBatchCache.PART_BYTES;
     ByteBuffer batch =

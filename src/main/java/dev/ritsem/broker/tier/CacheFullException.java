@@ -1,0 +1,12 @@
+package dev.ritsem.broker.tier;
+
+import java.io.IOException;
+
+/** A download finds no memory at the moment. This is not a failure: its readers ask again. */
+final class CacheFullException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  CacheFullException() {
+    super("all the memory for remote records is in use");
+  }
+}

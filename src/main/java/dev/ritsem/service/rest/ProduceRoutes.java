@@ -32,7 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The paths by which clients write records.
+ * The paths by which clients write records. Parsed records can be many times as large as their
+ * body, so they are charged during every wait: for the topic, a schema, the quota or a partition.
  *
  * @param waiting limits the bytes of records that wait until a partition takes them
  */
@@ -158,16 +159,19 @@ record ProduceRoutes(
   /** Applies the schemas of records, if the user may write them: this may register a schema. */
   CompletionStage<List<EncodedRecord>> encode(
       HttpCall call, List<TypedRecord> records, int sentBytes) {
-    return topics
-        .toWrite(call.access(), call.part("topic"))
-        .thenCompose(
-            topic ->
-                waiting.during(
-                    call.owner(),
-                    sentBytes
-                        + objectBytes(records.stream().map(TypedRecord::record))
-                        + choiceBytes(records),
-                    () -> encoder.encode(call.access(), call.owner(), topic.name(), records)));
+    long heldBytes =
+        sentBytes
+            + objectBytes(records.stream().map(TypedRecord::record))
+            + records.stream().mapToLong(TypedRecord::copiedBytes).sum()
+            + choiceBytes(records);
+    return waiting.during(
+        call.owner(),
+        heldBytes,
+        () ->
+            topics
+                .toWrite(call.access(), call.part("topic"))
+                .thenCompose(
+                    topic -> encoder.encode(call.access(), call.owner(), topic.name(), records)));
   }
 
   /** Subjects and texts of schemas are copies, up to twice as large as they are in the body. */
@@ -219,8 +223,12 @@ record ProduceRoutes(
   CompletionStage<List<WrittenRecord>> write(
       HttpCall call, List<RecordToWrite> records, int sentBytes) {
     int bytes = chargedBytes(sentBytes, records.stream().mapToLong(RecordToWrite::bytes).sum());
-    return topics
-        .toWrite(call.access(), call.part("topic"))
+    // The number of partitions is known only when the topic exists.
+    return waiting
+        .during(
+            call.owner(),
+            heapBytes(records, bytes, 1),
+            () -> topics.toWrite(call.access(), call.part("topic")))
         .thenCompose(
             topic ->
                 withinLimits(

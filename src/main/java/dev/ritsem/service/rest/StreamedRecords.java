@@ -99,7 +99,9 @@ record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
                     .thenApply(written -> lines(call, records, written.iterator())));
   }
 
-  /** What waits for the valid records to be written: the results, and the faults of the others. */
+  /**
+   * What waits for the valid records to be written: the results, and the others with their faults.
+   */
   static long heldBytes(String topic, List<EncodedRecord> records) {
     // Records with the same unusable schema share one fault.
     long characters =
@@ -109,7 +111,12 @@ record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
             .distinct()
             .mapToLong(fault -> String.valueOf(fault.getMessage()).length())
             .sum();
-    return resultBytes(topic, records) + Character.BYTES * characters;
+    long objects =
+        records.stream()
+            .filter(one -> one.fault() != null)
+            .mapToLong(one -> one.record().objectBytes())
+            .sum();
+    return resultBytes(topic, records) + (Character.BYTES * characters) + objects;
   }
 
   /** About the size of the results. Rejects records whose results would be too large. */

@@ -2,6 +2,7 @@ package dev.ritsem.broker.http;
 
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.util.Map;
 
@@ -14,5 +15,13 @@ public final class LimitedCalls {
     RequestAccess access = new RequestAccess(new SomeRequest(user), null);
     return new HttpCall(path, Map.of(), EmptyHttpHeaders.INSTANCE, access, false)
         .countedBy(pending);
+  }
+
+  /** A call with a body. */
+  public static HttpCall of(String user, Map<String, String> path, String type, byte[] body) {
+    RequestAccess access = new RequestAccess(new SomeRequest(user), null);
+    return new HttpCall(
+            path, Map.of(), new DefaultHttpHeaders().set("Content-Type", type), access, false)
+        .with(body);
   }
 }

@@ -33,10 +33,21 @@ class StreamedRecordsTest {
   void eachFaultThatWaitsIsChargedOnce() {
     List<EncodedRecord> own = Stream.generate(StreamedRecordsTest::faulty).limit(3_300).toList();
     List<EncodedRecord> shared = Collections.nCopies(3_300, faulty());
-    long results = StreamedRecords.resultBytes(TOPIC, own);
+    long results =
+        StreamedRecords.resultBytes(TOPIC, own) + (3_300L * faulty().record().objectBytes());
 
     assertThat(StreamedRecords.heldBytes(TOPIC, own)).isEqualTo(results + 3_300 * 2_000);
     assertThat(StreamedRecords.heldBytes(TOPIC, shared)).isEqualTo(results + 2_000);
+  }
+
+  @Test
+  void theObjectsOfAFaultyRecordAreChargedWhileTheOthersAreWritten() {
+    String record = "{\"headers\":[{}%s]}".formatted(",{}".repeat(9_999));
+    TypedRecord sent = TypedBody.parse(record.getBytes(UTF_8)).get(0);
+    EncodedRecord faulty =
+        new EncodedRecord(sent, sent.record(), null, null, HttpException.badRequest("x"));
+
+    assertThat(StreamedRecords.heldBytes(TOPIC, List.of(faulty))).isGreaterThan(1_000_000);
   }
 
   private static EncodedRecord faulty() {

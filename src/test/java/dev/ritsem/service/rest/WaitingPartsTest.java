@@ -121,6 +121,18 @@ class WaitingPartsTest {
   }
 
   @Test
+  void theCopiesOfHeadersAndOfDecodedKeysAreCharged() {
+    String record =
+        "{\"headers\":[{\"key\":\"€%1$s\",\"value\":\"%1$s\"}],".formatted("x".repeat(100_000))
+            + "\"key\":{\"type\":\"STRING\",\"data\":\"%s\"},".formatted("x".repeat(100_000))
+            + RECORD.substring(1);
+
+    assertThat(send("ada", record)).isNotDone();
+
+    assertThat(memory.used()).isBetween(675_000L, 685_000L);
+  }
+
+  @Test
   void aSchemaThatRecordsShareIsChargedOnce() {
     byte[] body =
         "{\"value_schema\":\"\\\"int\\\"%s\"}".formatted(" ".repeat(50_000)).getBytes(UTF_8);

@@ -19,6 +19,7 @@ record UserTopics(ServiceContext node) {
 
   /**
    * A topic to write to. It is created if it is missing and Kafka's clients could create it, too.
+   * That can take seconds, on the connection and in the turn of this user.
    *
    * @return fails with an {@link HttpException}
    */
@@ -28,7 +29,7 @@ record UserTopics(ServiceContext node) {
     if (known != null || !mayCreate(user, name)) {
       return CompletableFuture.completedFuture(existing(name));
     }
-    return new ClusterClient(node.brokers(), node.nodeId())
+    return new ClusterClient(node.brokersOf(user, RestService.CLIENT_ID), node.nodeId())
         .createAutomatically(name)
         .thenApply(response -> existing(name));
   }

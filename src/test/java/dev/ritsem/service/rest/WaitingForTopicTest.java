@@ -113,6 +113,14 @@ class WaitingForTopicTest {
     assertThat(send(honest)).isNotDone();
   }
 
+  /** The node's own requests share a connection and a turn at the controller. */
+  @Test
+  void aTopicIsCreatedForItsUser() {
+    assertThat(post("ada", "application/x-ndjson", "1")).isNotDone();
+
+    assertThat(creators).containsExactly(call("ada", "", "").owner());
+  }
+
   private BrokerClient brokersOf(String account) {
     return (broker, api, request, version) -> {
       creators.add(account);

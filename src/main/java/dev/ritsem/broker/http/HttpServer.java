@@ -212,8 +212,7 @@ public final class HttpServer {
         .group(loop)
         .channel(NioServerSocketChannel.class)
         // A round of the loop may be long. With Netty's 16 per round, a flood would fill the
-        // kernel's
-        // queue, in which no address has a fair share.
+        // kernel's queue, in which no address has a fair share.
         .option(
             ChannelOption.RECVBUF_ALLOCATOR,
             new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(OpenConnections.MAX))

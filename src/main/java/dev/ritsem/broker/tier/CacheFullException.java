@@ -2,7 +2,7 @@ package dev.ritsem.broker.tier;
 
 import java.io.IOException;
 
-/** A download finds no memory at the moment. This is not a failure: its readers ask again. */
+/** A download finds no memory at the moment. Its readers get no error, and ask again. */
 final class CacheFullException extends IOException {
   private static final long serialVersionUID = 1;
 

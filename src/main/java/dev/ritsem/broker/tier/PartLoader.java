@@ -204,11 +204,13 @@ final class PartLoader {
   /** Returns null if the object is missing or too short, or if there is no room for a prefetch. */
   private @Nullable ByteBuffer download(int position, int size, boolean goesOn)
       throws IOException, RemoteStorageException {
-    node.cache().beginDownload(size);
+    boolean hasRoom = node.cache().beginDownload(size);
     try {
       return transfer(position, size, goesOn);
     } finally {
-      node.cache().endDownload(size);
+      if (hasRoom) {
+        node.cache().endDownload(size);
+      }
     }
   }
 

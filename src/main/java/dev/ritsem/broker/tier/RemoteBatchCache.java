@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,12 @@ final class RemoteBatchCache {
    * rest, which needs a fifth.
    */
   static final int PART_BYTES = (4 << 20) - (256 << 10);
+
+  /**
+   * Half of the time for which a consumer usually waits. One hung download must not stop the
+   * others.
+   */
+  private static final long DOWNLOAD_WAIT_MS_MAX = 250;
 
   private final long bytesMax;
   private final Map<Uuid, NavigableMap<Long, RemoteBatches>> parts = new HashMap<>();
@@ -64,10 +71,13 @@ final class RemoteBatchCache {
   /**
    * Blocks until earlier downloads leave room for this one, which counts as all the parts that its
    * size takes. With at most {@link #downloadsMax} threads, only large batches cause a wait.
+   *
+   * @return whether it has that room, and must {@link #endDownload}. If not, the others are slow,
+   *     and it tries without
    */
-  void beginDownload(int size) throws InterruptedIOException {
+  boolean beginDownload(int size) throws InterruptedIOException {
     try {
-      forDownloads.acquire(partsOf(size));
+      return forDownloads.tryAcquire(partsOf(size), DOWNLOAD_WAIT_MS_MAX, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the node is stopping");

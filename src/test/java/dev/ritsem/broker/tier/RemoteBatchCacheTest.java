@@ -48,6 +48,18 @@ class RemoteBatchCacheTest {
   }
 
   @Test
+  void aLargeDownloadThatHangsDelaysOthersOnlyBriefly() throws IOException {
+    RemoteBatchCache smallest = new RemoteBatchCache(1);
+    int large = 2 * RemoteBatchCache.PART_BYTES;
+    assertThat(smallest.beginDownload(large)).isTrue();
+
+    assertThat(smallest.beginDownload(1)).isFalse();
+
+    smallest.endDownload(large);
+    assertThat(smallest.beginDownload(1)).isTrue();
+  }
+
+  @Test
   void responsesThatNoClientReadsStopNoDownload() throws IOException {
     List<RecordsSlice> unread = new ArrayList<>();
     List<ByteBuffer> before = new ArrayList<>();

@@ -279,7 +279,10 @@ public final class HttpServer {
         .addLast(new HttpConnection(served));
   }
 
-  /** Some responses have to leave at once, and a compressor would keep their parts. */
+  /**
+   * Some responses have to leave at once, and a compressor would keep their parts. Those that vary
+   * by the accepted encodings have chosen theirs.
+   */
   private static final class Compressor extends HttpContentCompressor {
     Compressor() {
       super(COMPRESSED_BYTES_MIN, FASTEST);
@@ -290,8 +293,12 @@ public final class HttpServer {
         throws Exception {
       return HttpResponder.AT_ONCE.equals(response.headers().get(HttpHeaderNames.CACHE_CONTROL))
               || HttpUtil.getContentLength(response, 0L) > COMPRESSED_BYTES_MAX
+              || response
+                  .headers()
+                  .containsValue(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT_ENCODING, true)
+              || !AcceptedEncodings.haveGzip(accepted)
           ? null
-          : super.beginEncode(response, accepted);
+          : super.beginEncode(response, "gzip");
     }
   }
 

@@ -1,11 +1,14 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.broker.http.AcceptedEncodings;
 import dev.ritsem.broker.http.ContentPolicy;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** The pages, styles and scripts of the console. They are resources of this program. */
@@ -36,6 +41,21 @@ final class ConsoleFiles {
           "users");
 
   private record File(String resource, String type) {}
+
+  private record Content(ByteBuffer plain, ByteBuffer gzipped) {
+    static Content of(ByteBuffer plain) {
+      ByteArrayOutputStream gzipped = new ByteArrayOutputStream();
+      try (OutputStream out = new GZIPOutputStream(gzipped)) {
+        out.write(plain.array());
+      } catch (IOException e) {
+        throw new UncheckedIOException("Cannot write to memory", e);
+      }
+      return new Content(plain, ByteBuffer.wrap(gzipped.toByteArray()));
+    }
+  }
+
+  /** By resource. Each is read once: anyone may ask for it, and is served on the event loop. */
+  private static final Map<String, Content> CONTENTS = new ConcurrentHashMap<>();
 
   private static final String SCRIPT = "text/javascript";
 
@@ -93,8 +113,19 @@ final class ConsoleFiles {
       throw HttpException.notFound("/" + path);
     }
     File file = FILES.getOrDefault(path, new File(PAGE, "text/html; charset=utf-8"));
-    return new HttpReply.Document(
-        200, file.type(), read(file.resource()), Map.of("Cache-Control", "no-cache"));
+    return document(
+        file, call.header("Accept-Encoding").filter(AcceptedEncodings::haveGzip).isPresent());
+  }
+
+  private static HttpReply document(File file, boolean acceptsGzip) {
+    Content content = CONTENTS.computeIfAbsent(file.resource(), name -> Content.of(read(name)));
+    HttpReply.Document document =
+        new HttpReply.Document(
+            200,
+            file.type(),
+            (acceptsGzip ? content.gzipped() : content.plain()).duplicate(),
+            Map.of("Cache-Control", "no-cache", "Vary", "Accept-Encoding, Origin"));
+    return acceptsGzip ? document.with(Map.of("Content-Encoding", "gzip")) : document;
   }
 
   /**

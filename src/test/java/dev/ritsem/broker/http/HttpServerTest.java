@@ -366,6 +366,16 @@ class HttpServerTest {
     assertThat(exchange(request.formatted(900_000))).doesNotContainIgnoringCase("content-encoding");
   }
 
+  /** Each entry may be slow to parse. */
+  @Test
+  void aHugeListOfEncodingsIsIgnored() throws Exception {
+    String request = "GET /text?n=100000 HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: %s\r\n";
+
+    assertThat(exchange(request.formatted("=,".repeat(8_000) + "gzip")).contains("gzip")).isFalse();
+    assertThat(exchange(request.formatted("br, gzip;q=0.0")).contains("gzip")).isFalse();
+    assertThat(exchange(request.formatted("br, GZIP; q=0.5")).contains("gzip")).isTrue();
+  }
+
   /** As curl does with long bodies. */
   @Test
   void aClientIsToldToSendItsBody() throws Exception {

@@ -12,13 +12,13 @@ import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,7 +31,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  */
 final class RemoteTimeSearches {
 
-  private final Semaphore decodings;
+  private final DecodingTurns decodings;
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
   private final PrefixExecutor queue;
@@ -45,7 +45,7 @@ final class RemoteTimeSearches {
    * @param limitMs for searches without a time limit
    */
   RemoteTimeSearches(
-      Semaphore decodings,
+      DecodingTurns decodings,
       RemoteReader reader,
       RemoteIndexes indexes,
       Executor threads,
@@ -75,7 +75,7 @@ final class RemoteTimeSearches {
     CompletableFuture<Optional<TimestampAndOffset>> search = new CompletableFuture<>();
     queue.executeOrShed(
         topic,
-        () -> run(search, segments, timestampMs, notLocal),
+        () -> run(topic, search, segments, timestampMs, notLocal),
         () ->
             search.completeExceptionally(
                 new WireException(
@@ -100,6 +100,7 @@ final class RemoteTimeSearches {
 
   // A plugin may throw anything, and the request needs a response.
   private void run(
+      String topic,
       CompletableFuture<Optional<TimestampAndOffset>> search,
       Supplier<RemoteSegments> current,
       long timestampMs,
@@ -108,7 +109,8 @@ final class RemoteTimeSearches {
       RemoteSegments segments = current.get();
       // Retention may have dropped segments while the search waited.
       long from = Math.max(notLocal.from(), segments.logStartOffset());
-      Optional<TimestampAndOffset> found = first(search, segments, current, timestampMs, from);
+      Optional<TimestampAndOffset> found =
+          first(topic, search, segments, current, timestampMs, from);
       long unknown = segments.firstUnknownFrom(from);
       if (unknown < notLocal.to() && found.filter(one -> one.offset() < unknown).isEmpty()) {
         search.completeExceptionally(TieredLog.noSegmentWith(unknown));
@@ -125,7 +127,8 @@ final class RemoteTimeSearches {
 
   /** Ends early if the search has, because its time is up. */
   private Optional<TimestampAndOffset> first(
-      Future<?> search,
+      String topic,
+      CompletableFuture<?> search,
       RemoteSegments segments,
       Supplier<RemoteSegments> current,
       long timestampMs,
@@ -144,12 +147,14 @@ final class RemoteTimeSearches {
               indexes.offsetBefore(segment, timestampMs));
       long end = segments.abandonedFrom(segment);
       while (offset <= segment.endOffset() && offset < end && !search.isDone()) {
-        waits.await(
-            reader.fetch(current, segment, offset),
-            StorageCalls.limit(segment.segmentSizeInBytes()),
-            "the download failed");
-        decodings.acquire();
+        Duration limit = StorageCalls.limit(segment.segmentSizeInBytes());
+        waits.await(reader.fetch(current, segment, offset), limit, "the download failed");
+        // Only after the download, so that a turn never waits for the storage.
+        CompletableFuture<Void> turn = decodings.request(topic);
         try {
+          if (!turn.isDone()) {
+            waits.await(CompletableFuture.anyOf(turn, search), limit, "no turn to read records");
+          }
           // The part may have been evicted while this search waited; then it is fetched again.
           LogRead read = search.isDone() ? null : reader.borrow(segment, offset, end);
           if (read != null) {
@@ -160,7 +165,7 @@ final class RemoteTimeSearches {
             offset = read.upToOffset();
           }
         } finally {
-          decodings.release();
+          decodings.end(topic, turn);
         }
       }
     }

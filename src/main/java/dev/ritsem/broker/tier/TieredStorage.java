@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
@@ -144,7 +143,7 @@ public final class TieredStorage {
         new RemoteReader(streams, threads.calls(), indexes, scans, cache, downloads, metrics);
     this.searches =
         new RemoteTimeSearches(
-            new Semaphore(LogView.TIME_LOOKUPS_MAX, /* fair= */ true),
+            new DecodingTurns(LogView.TIME_LOOKUPS_MAX),
             reader,
             indexes,
             threads.searches(),

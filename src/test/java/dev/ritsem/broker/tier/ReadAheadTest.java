@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,7 +132,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
     List<Runnable> waiting = new ArrayList<>();
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            new Semaphore(1),
+            new DecodingTurns(1),
             reader,
             indexes,
             waiting::add,

@@ -10,9 +10,13 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.manifest.OpenState;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +62,8 @@ class RemoteTimeSearchesTest extends TieredPartitionInMemory {
     TieredPartition leader = lead(log, 1);
     work(leader);
     RemoteSegments segments = leader.log().loaded();
-    Semaphore decodings = new Semaphore(0);
+    DecodingTurns decodings = new DecodingTurns(1);
+    CompletableFuture<Void> running = decodings.request("other");
     ExecutorService thread = Executors.newSingleThreadExecutor();
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
@@ -71,7 +76,7 @@ class RemoteTimeSearchesTest extends TieredPartitionInMemory {
                   ::join)
           .hasMessageContaining("timed out");
 
-      decodings.release();
+      decodings.end("other", running);
       assertThat(
               searches
                   .firstAtOrAfter("orders", () -> segments, 1, new OffsetRange(0, 1), 0)
@@ -82,6 +87,54 @@ class RemoteTimeSearchesTest extends TieredPartitionInMemory {
       thread.shutdownNow();
       log.abandon();
     }
+  }
+
+  @Test
+  void aSearchReadsRecordsBeforeTheWaitingSearchesOfABusyPrefix(@TempDir Path directory)
+      throws Exception {
+    Log log = fill(directory);
+    TieredPartition leader = lead(log, 1);
+    work(leader);
+    DecodingTurns decodings = new DecodingTurns(1);
+    CompletableFuture<Void> running = decodings.request("busy-1");
+    List<CompletableFuture<Void>> earlier =
+        List.of(decodings.request("busy-2"), decodings.request("busy-3"));
+    BlockingWaits whileOneTurnEnds =
+        new BlockingWaits() {
+          @Override
+          public <T> T get(CompletableFuture<T> future, Duration limit)
+              throws ExecutionException, TimeoutException, InterruptedException {
+            if (!future.isDone()) {
+              decodings.end("busy-1", running);
+            }
+            return BLOCKING.get(future, Duration.ZERO);
+          }
+        };
+    RemoteTimeSearches searches =
+        new RemoteTimeSearches(
+            decodings, reader, indexes, Runnable::run, timer, () -> 60_000, whileOneTurnEnds);
+
+    assertThat(
+            searches
+                .firstAtOrAfter("orders", leader.log()::loaded, 1, new OffsetRange(0, 1), 0)
+                .toCompletableFuture()
+                .join())
+        .isPresent();
+    assertThat(earlier.get(0)).isDone();
+    assertThat(earlier.get(1)).isNotDone();
+    log.abandon();
+  }
+
+  @Test
+  void aWithdrawnTurnNeitherTakesNorFreesAPlace() {
+    DecodingTurns decodings = new DecodingTurns(1);
+    CompletableFuture<Void> running = decodings.request("a");
+    decodings.end("b", decodings.request("b"));
+    CompletableFuture<Void> next = decodings.request("c");
+    assertThat(next).isNotDone();
+
+    decodings.end("a", running);
+    assertThat(next).isDone();
   }
 
   private static long offsetFor(Log log, long timestampMs) {

@@ -24,7 +24,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -199,7 +198,7 @@ class TierLimitsTest {
     RemoteReader reader = reader(remote, indexes);
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            new Semaphore(1),
+            new DecodingTurns(1),
             reader,
             indexes,
             neverRun -> {},

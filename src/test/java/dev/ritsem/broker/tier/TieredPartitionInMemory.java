@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.junit.jupiter.api.AfterEach;
 
@@ -151,7 +150,7 @@ abstract class TieredPartitionInMemory {
             replica,
             reader,
             new RemoteTimeSearches(
-                new Semaphore(1),
+                new DecodingTurns(1),
                 reader,
                 indexes,
                 Runnable::run,

@@ -49,12 +49,15 @@ public final class UntrustedJson {
     @Override
     protected JsonParser _createParser(byte[] bytes, int start, int length, IOContext context)
         throws IOException {
-      return parserOf(new ByteSourceJsonBootstrapper(context, bytes, start, length));
+      return NameTableLimit.parser(
+          context,
+          limited -> parserOf(new ByteSourceJsonBootstrapper(limited, bytes, start, length)));
     }
 
     @Override
     protected JsonParser _createParser(InputStream bytes, IOContext context) throws IOException {
-      return parserOf(new ByteSourceJsonBootstrapper(context, bytes));
+      return NameTableLimit.parser(
+          context, limited -> parserOf(new ByteSourceJsonBootstrapper(limited, bytes)));
     }
 
     private JsonParser parserOf(ByteSourceJsonBootstrapper source) throws IOException {

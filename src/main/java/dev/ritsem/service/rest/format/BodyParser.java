@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
 import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
 import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.wire.schema.NameTableLimit;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,15 +29,19 @@ public final class BodyParser extends UTF8StreamJsonParser {
     }
 
     @Override
-    protected JsonParser _createParser(byte[] body, int start, int length, IOContext context) {
-      return new BodyParser(
+    protected JsonParser _createParser(byte[] body, int start, int length, IOContext context)
+        throws IOException {
+      return NameTableLimit.parser(
           context,
-          _parserFeatures,
-          // This parser needs a table of names. It gets its own, which ends with it.
-          ByteQuadsCanonicalizer.createRoot().makeChild(_factoryFeatures),
-          body,
-          start,
-          start + length);
+          limited ->
+              new BodyParser(
+                  limited,
+                  _parserFeatures,
+                  // This parser needs a table of names. It gets its own, which ends with it.
+                  ByteQuadsCanonicalizer.createRoot().makeChild(_factoryFeatures),
+                  body,
+                  start,
+                  start + length));
     }
   }
 

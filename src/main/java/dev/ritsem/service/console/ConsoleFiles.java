@@ -43,14 +43,14 @@ final class ConsoleFiles {
   private record File(String resource, String type) {}
 
   private record Content(ByteBuffer plain, ByteBuffer gzipped) {
-    static Content of(ByteBuffer plain) {
+    static Content of(byte[] plain) {
       ByteArrayOutputStream gzipped = new ByteArrayOutputStream();
       try (OutputStream out = new GZIPOutputStream(gzipped)) {
-        out.write(plain.array());
+        out.write(plain);
       } catch (IOException e) {
         throw new UncheckedIOException("Cannot write to memory", e);
       }
-      return new Content(plain, ByteBuffer.wrap(gzipped.toByteArray()));
+      return new Content(ByteBuffer.wrap(plain), ByteBuffer.wrap(gzipped.toByteArray()));
     }
   }
 
@@ -136,15 +136,15 @@ final class ConsoleFiles {
    */
   static HttpReply probe(List<String> origins) {
     return new HttpReply.Document(
-        200, "text/javascript", read("probe.js"), ContentPolicy.header(origins));
+        200, "text/javascript", ByteBuffer.wrap(read("probe.js")), ContentPolicy.header(origins));
   }
 
-  private static ByteBuffer read(String resource) {
+  private static byte[] read(String resource) {
     try (@Nullable InputStream in = ConsoleFiles.class.getResourceAsStream(resource)) {
       if (in == null) {
         throw new IllegalStateException("the program lacks its resource " + resource);
       }
-      return ByteBuffer.wrap(in.readAllBytes());
+      return in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot read " + resource, e);
     }

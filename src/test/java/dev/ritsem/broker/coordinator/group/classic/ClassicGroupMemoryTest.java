@@ -145,7 +145,8 @@ class ClassicGroupMemoryTest {
       logger.setLevel(null);
     }
 
-    assertThat(lines.list.get(0).getFormattedMessage().length()).isBetween(10_000, 200_000);
+    // Ten reasons, each cut to 255 characters.
+    assertThat(lines.list.get(0).getFormattedMessage().length()).isBetween(2_550, 4_000);
   }
 
   private static Bytes subscription(List<String> topics) {

@@ -644,6 +644,7 @@ public final class Log implements Checkpointed {
     }
     try {
       checkUsable();
+      logProducers.writeExpiryTime();
       if (changedSinceOpen) {
         chain.writeActiveIndexes();
         flusher.close(directory, view, writeLastSnapshot());

@@ -25,6 +25,9 @@ public final class LogProducers {
   private final AppendAges appendAges;
   private boolean wereMany;
 
+  /** The time of the last early expiry until it is written; otherwise 0. */
+  private long unwrittenExpiryMs;
+
   LogProducers(Log log, ProducerStates states, ProducerSnapshots snapshots, AppendAges appendAges) {
     this.log = log;
     this.states = states;
@@ -99,6 +102,10 @@ public final class LogProducers {
   public int expireEarly(boolean isCrowded) {
     // Asked even if producers are few: it makes the marks that a later shortage needs.
     long oldBefore = appendAges.oldBefore(log.config().earlyExpirationMs());
+    if (unwrittenExpiryMs > 0) {
+      ActiveFile.requireOwnDirectory(log);
+      writeExpiryTime();
+    }
     if (!states.areMany(isCrowded)) {
       wereMany = false;
       return 0;
@@ -124,7 +131,8 @@ public final class LogProducers {
       long confirmed = ages.confirmUpTo(oldBefore, logEndOffset());
       int expired = states.expireEarly(nowMs, confirmed);
       if (confirmed > 0) {
-        noteEarlyExpiry(nowMs);
+        unwrittenExpiryMs = nowMs;
+        writeExpiryTime();
       }
       if (expired > 0) {
         log.producersExpired();
@@ -136,9 +144,14 @@ public final class LogProducers {
     }
   }
 
-  private void noteEarlyExpiry(long nowMs) {
+  /** Writes the time of the last early expiry if it is due. A failure leaves it due. */
+  void writeExpiryTime() {
+    if (unwrittenExpiryMs == 0) {
+      return;
+    }
     try {
-      snapshots.expiredEarlyAt(nowMs);
+      snapshots.expiredEarlyAt(unwrittenExpiryMs);
+      unwrittenExpiryMs = 0;
     } catch (IOException e) {
       LOG.warn("{}: expired producers may return, because {}", log.directory(), e.getMessage());
     }

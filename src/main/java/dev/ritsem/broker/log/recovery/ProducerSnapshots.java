@@ -21,6 +21,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The producer snapshots in a partition's directory. A snapshot counts only for the {@link
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * from which it could be rebuilt are deleted. All methods block.
  */
 public final class ProducerSnapshots {
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshots.class);
+
   static final String COPY_SUFFIX = ".producers";
 
   /** The modification time of a {@linkplain #confirm confirmed} snapshot: 1 January 2000. */
@@ -183,9 +187,14 @@ public final class ProducerSnapshots {
   }
 
   /** The time of the last {@link #expiredEarlyAt}; 0 if none is known. */
-  long earlyExpiryMs() throws IOException {
+  long earlyExpiryMs() {
     Path file = directory.resolve(LogFileNames.EARLY_EXPIRY);
-    return disk.exists(file) ? disk.lastModifiedMs(file) : 0;
+    try {
+      return disk.exists(file) ? disk.lastModifiedMs(file) : 0;
+    } catch (IOException e) {
+      LOG.warn("{} cannot be read ({}); expired producers may return", file, e.getMessage());
+      return 0;
+    }
   }
 
   /** Does not wait for the disk: the original is durable, and a scrub restores a lost copy. */

@@ -12,12 +12,17 @@ import dev.ritsem.broker.log.compaction.CleanerLimits;
 import dev.ritsem.broker.log.compaction.LogCompaction;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.producer.ProducerListing;
 import dev.ritsem.broker.log.producer.ProducerStates;
 import dev.ritsem.wire.record.ControlRecordType;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +38,7 @@ class OpenedLogMemoryTest extends LogFixture {
   private static final long MINUTE_MS = 60_000;
   private static final long HOUR_MS = 60 * MINUTE_MS;
   private static final long LONG_AGO_MS = NOW_MS - 2 * HOUR_MS;
+  private static final Path STAMP = DIRECTORY.resolve("producers.expired");
 
   private int nextProducer;
 
@@ -60,12 +66,64 @@ class OpenedLogMemoryTest extends LogFixture {
     clock.advanceMs(HOUR_MS);
     assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
     addProducers(1);
-    disk.lose(DIRECTORY.resolve("producers.expired"));
+    disk.lose(STAMP);
     killAndReopen();
 
     new LogMemory(MemoryBudget.unlimited()).restored(log);
     assertThat(log.producers().listing()).hasSize(PRODUCERS + 1);
 
+    overfillBudget();
+    assertThat(log.producers().listing()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theTimeOfAnExpiryIsWrittenOnceTheDiskTakesIt(boolean isKilled) {
+    addProducers(PRODUCERS);
+    clock.advanceMs(HOUR_MS);
+    disk.denyAccess(STAMP::equals);
+    long expiredMs = clock.nowMs();
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    disk.denyAccess(file -> false);
+    clock.advanceMs(10 * MINUTE_MS);
+
+    if (isKilled) {
+      log.producers().expire(/* isCrowded= */ false);
+      killAndReopen();
+    } else {
+      closeAndReopen();
+    }
+
+    assertThat(log.producers().listing()).isEmpty();
+    assertThat(disk.lastModifiedMs(STAMP)).isEqualTo(expiredMs);
+  }
+
+  @Test
+  void anUnreadableTimeOfAnExpiryCountsAsLost() {
+    addProducers(PRODUCERS);
+    clock.advanceMs(HOUR_MS);
+    assertThat(log.producers().expire(/* isCrowded= */ true)).isEqualTo(PRODUCERS);
+    addProducers(1);
+    disk.killProcess();
+    InvocationHandler failing =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("lastModifiedMs") && arguments[0].equals(STAMP)) {
+            throw new IOException("Input/output error");
+          }
+          try {
+            return method.invoke(disk, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        };
+    Disk unreadable =
+        (Disk)
+            Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, failing);
+
+    log = Log.open(unreadable, DIRECTORY, ID, config, clock, new OpenState(false, 0, 0, 0));
+
+    assertThat(log.producers().listing()).hasSize(PRODUCERS + 1);
     overfillBudget();
     assertThat(log.producers().listing()).hasSize(1);
   }

@@ -153,7 +153,7 @@ public final class DerivedFiles {
     Segment segment = view.segments().get(index);
     List<AbortedTransaction> aborted = new ArrayList<>();
     long firstDamaged;
-    try (ReplayTurn turn = new ReplayTurn()) {
+    try (ReplayTurn turn = snapshots().newReplayTurn()) {
       ProducerStates producers = new ProducerStates(log.id().topicPartition());
       firstDamaged =
           replay(view, index, producers, turn, segment.baseOffset())
@@ -312,7 +312,7 @@ public final class DerivedFiles {
   }
 
   private ByteBuffer replayedSnapshot(PublishedView view, long offset) throws IOException {
-    try (ReplayTurn turn = new ReplayTurn()) {
+    try (ReplayTurn turn = snapshots().newReplayTurn()) {
       ProducerStates producers = new ProducerStates(log.id().topicPartition());
       long firstDamaged =
           replay(view, view.floor(offset - 1), producers, turn, Long.MAX_VALUE)

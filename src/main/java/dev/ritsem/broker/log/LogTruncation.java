@@ -141,7 +141,7 @@ final class LogTruncation {
   }
 
   private ByteBuffer snapshotOf(RemoteStart start, LeaderEpochs known) {
-    try (ReplayTurn turn = new ReplayTurn()) {
+    try (ReplayTurn turn = snapshots.newReplayTurn()) {
       turn.awaitFor(start.producerCount());
       LogHistory history = new LogHistory(chain.list(), known);
       return snapshots.encode(start.startOffset(), history, start.producers());
@@ -254,7 +254,7 @@ final class LogTruncation {
                 .anyMatch(one -> one.health().damageFrom(logStartOffset) != null);
     NavigableSet<Long> usable =
         new TreeSet<>(snapshots.offsets().headSet(hasDamage ? replayFrom : endOffset, true));
-    try (ReplayTurn turn = new ReplayTurn()) {
+    try (ReplayTurn turn = snapshots.newReplayTurn()) {
       ProducerReplay replay =
           new ProducerReplay(
               snapshots, producers, turn, history, log.config(), logStartOffset, Long.MAX_VALUE);

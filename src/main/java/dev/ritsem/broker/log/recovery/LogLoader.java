@@ -161,7 +161,7 @@ public final class LogLoader {
     }
     ProducerStates producers = new ProducerStates(partition);
     long replayFrom;
-    try (ReplayTurn turn = new ReplayTurn()) {
+    try (ReplayTurn turn = snapshots.newReplayTurn()) {
       ProducerReplay replay =
           new ProducerReplay(
                   snapshots, producers, turn, history, config, logStartOffset(), rebuiltFrom)

@@ -57,6 +57,11 @@ public final class ProducerSnapshots {
     return "copy-" + offset + COPY_SUFFIX;
   }
 
+  /** The turn for a replay of this log, which is not taken yet. Does not block. */
+  public ReplayTurn newReplayTurn() {
+    return new ReplayTurn(ReplayTurn.PROCESS, disk, directory);
+  }
+
   public NavigableSet<Long> offsets() throws IOException {
     return PartitionFiles.snapshots(disk, directory);
   }

@@ -1,19 +1,30 @@
 package dev.ritsem.broker.log.recovery;
 
+import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.broker.log.disk.Disk;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The permission of a replay to hold many producers. Snapshots and segments also list those that
  * have expired, for which the memory budget charges nothing. So large replays take turns, and each
- * keeps its turn until it has dropped them. The disk of one may hang, so its turn lapses once the
- * next one has waited for two seconds; it then goes on without. For one thread, which may block.
+ * keeps its turn until it has dropped them. The disk of one may hang, so a replay in another log
+ * directory waits for it for only two seconds. Those in the same log directory need the same disk,
+ * and wait until it ends. For one thread, which may block.
  */
 public final class ReplayTurn implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplayTurn.class);
+
+  private static final int PER_LOG_DIRECTORY = 1;
+
   /** Some 1.4 MB, on each thread that replays. */
   private static final int SMALL_PRODUCERS_MAX = 5_000;
 
@@ -27,6 +38,9 @@ public final class ReplayTurn implements AutoCloseable {
 
   /** The replays that wait. Only the first one waits for the holder, so a lapse admits only one. */
   static final class Line {
+    /** A replay joins the line only once it has the turn of its log directory. */
+    private final Limiter<LogDirectoryKey> logDirectories = new Limiter<>();
+
     private final Lock first = new ReentrantLock(/* fair= */ true);
     private final Duration lapse;
     private volatile CountDownLatch endOfHolder = new CountDownLatch(0);
@@ -39,34 +53,49 @@ public final class ReplayTurn implements AutoCloseable {
       return endOfHolder.getCount() > 0;
     }
 
-    private void takeUntil(CountDownLatch end) throws InterruptedException {
+    /** Returns false if the turn of the holder has lapsed. */
+    private boolean takeUntil(CountDownLatch end) throws InterruptedException {
       first.lockInterruptibly();
       try {
-        boolean unused = endOfHolder.await(lapse.toNanos(), TimeUnit.NANOSECONDS);
+        boolean hasEnded = endOfHolder.await(lapse.toNanos(), TimeUnit.NANOSECONDS);
         endOfHolder = end;
+        return hasEnded;
       } finally {
         first.unlock();
       }
     }
   }
 
+  private record LogDirectoryKey(Disk disk, @Nullable Path path) {}
+
   private final Line line;
+  private final Path directory;
+  private final LogDirectoryKey logDirectory;
   private final CountDownLatch end = new CountDownLatch(1);
+  private boolean hasLogDirectory;
   private boolean wasTaken;
 
-  public ReplayTurn() {
-    this(PROCESS);
-  }
-
-  ReplayTurn(Line line) {
+  /**
+   * @param directory of the partition
+   */
+  ReplayTurn(Line line, Disk disk, Path directory) {
     this.line = line;
+    this.directory = directory;
+    this.logDirectory = new LogDirectoryKey(disk, directory.getParent());
   }
 
   /** Blocks until the replay may hold so many producers. */
   public void awaitFor(int producers) throws InterruptedIOException {
     if (producers > SMALL_PRODUCERS_MAX && !wasTaken) {
       try {
-        line.takeUntil(end);
+        awaitLogDirectory();
+        if (!line.takeUntil(end)) {
+          LOG.warn(
+              "{}: replaying its producers beside a slow replay in another log directory, after"
+                  + " waiting for {} ms; both take memory",
+              directory,
+              line.lapse.toMillis());
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("interrupted while waiting for another replay");
@@ -75,8 +104,26 @@ public final class ReplayTurn implements AutoCloseable {
     }
   }
 
+  private void awaitLogDirectory() throws InterruptedException {
+    if (hasLogDirectory) {
+      return;
+    }
+    CountDownLatch admitted = new CountDownLatch(1);
+    Runnable admit = admitted::countDown;
+    line.logDirectories.runWhenFree(logDirectory, PER_LOG_DIRECTORY, admit);
+    try {
+      admitted.await();
+    } finally {
+      hasLogDirectory = !line.logDirectories.withdraw(logDirectory, PER_LOG_DIRECTORY, admit);
+    }
+  }
+
   @Override
   public void close() {
     end.countDown();
+    if (hasLogDirectory) {
+      hasLogDirectory = false;
+      line.logDirectories.release(logDirectory, 1);
+    }
   }
 }

@@ -114,7 +114,7 @@ final class UndecidedTransactions {
   }
 
   private @Nullable List<ProducerListing> openInSnapshot(long offset) throws IOException {
-    try (ReplayTurn turn = new ReplayTurn()) {
+    try (ReplayTurn turn = snapshots.newReplayTurn()) {
       List<ProducerState> stored = snapshots.read(offset, view.history(), turn);
       if (stored == null) {
         return null;

@@ -114,7 +114,7 @@ class LongReplayTest extends LogFixture {
   private ProducerStates replay() throws IOException {
     ProducerStates replayed = new ProducerStates(ID.topicPartition());
     ProducerSnapshots snapshots = new ProducerSnapshots(disk, DIRECTORY, ID);
-    try (ReplayTurn turn = new ReplayTurn()) {
+    try (ReplayTurn turn = snapshots.newReplayTurn()) {
       new ProducerReplay(
               snapshots, replayed, turn, log.published().history(), config, 0, Long.MAX_VALUE)
           .upTo(log.view().logEndOffset(), snapshots.offsets());

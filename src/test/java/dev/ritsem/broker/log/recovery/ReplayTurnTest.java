@@ -3,8 +3,11 @@ package dev.ritsem.broker.log.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.disk.Disk;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -13,12 +16,13 @@ import org.junit.jupiter.api.Test;
 /** A replay on a hung disk does not hold back the others for long. */
 class ReplayTurnTest {
   private static final int MANY = 10_000;
+  private static final Path DIRECTORY = Path.of("/data/topic-0");
 
   @Test
   void eachLapseAdmitsOneWaiter() throws Exception {
     Duration lapse = Duration.ofMillis(100);
     ReplayTurn.Line line = new ReplayTurn.Line(lapse);
-    new ReplayTurn(line).awaitFor(MANY);
+    onOwnDisk(line).awaitFor(MANY);
 
     long start = System.nanoTime();
     Waiter second = new Waiter(line);
@@ -32,10 +36,10 @@ class ReplayTurnTest {
   @Test
   void theEndOfALapsedTurnDoesNotEndTheNextOne() throws IOException {
     ReplayTurn.Line line = new ReplayTurn.Line(Duration.ZERO);
-    ReplayTurn lapsed = new ReplayTurn(line);
+    ReplayTurn lapsed = onOwnDisk(line);
     lapsed.awaitFor(MANY);
 
-    try (ReplayTurn next = new ReplayTurn(line)) {
+    try (ReplayTurn next = onOwnDisk(line)) {
       next.awaitFor(MANY);
       lapsed.awaitFor(MANY + 1);
       lapsed.close();
@@ -48,7 +52,7 @@ class ReplayTurnTest {
   @Test
   void interruptedWaitersLeaveTheLine() throws Exception {
     ReplayTurn.Line line = new ReplayTurn.Line(Duration.ofDays(1));
-    ReplayTurn holder = new ReplayTurn(line);
+    ReplayTurn holder = onOwnDisk(line);
     holder.awaitFor(MANY);
     Waiter first = new Waiter(line);
     Waiter second = new Waiter(line);
@@ -64,16 +68,63 @@ class ReplayTurnTest {
     third.awaitTurn();
   }
 
+  @Test
+  void aTurnLapsesOnlyForOtherLogDirectories() throws Exception {
+    ReplayTurn.Line line = new ReplayTurn.Line(Duration.ZERO);
+    Disk disk = new SimulatedDisk();
+    ReplayTurn slow = new ReplayTurn(line, disk, Path.of("/one/a-0"));
+    slow.awaitFor(MANY);
+    ReplayTurn next = new ReplayTurn(line, disk, Path.of("/one/b-0"));
+    Waiter second = new Waiter(next);
+    Waiter third = new Waiter(new ReplayTurn(line, disk, Path.of("/one/c-0")));
+
+    new Waiter(new ReplayTurn(line, disk, Path.of("/two/d-0"))).awaitTurn();
+    assertThat(second.task).isNotDone();
+
+    slow.close();
+    slow.close();
+    second.awaitTurn();
+    assertThat(third.task).isNotDone();
+    next.close();
+    third.awaitTurn();
+  }
+
+  @Test
+  void anInterruptedWaiterNeitherKeepsNorFreesItsLogDirectory() throws Exception {
+    ReplayTurn.Line line = new ReplayTurn.Line(Duration.ZERO);
+    Disk disk = new SimulatedDisk();
+    ReplayTurn holder = new ReplayTurn(line, disk, DIRECTORY);
+    holder.awaitFor(MANY);
+    ReplayTurn interrupted = new ReplayTurn(line, disk, DIRECTORY);
+    Waiter first = new Waiter(interrupted);
+    first.thread.interrupt();
+    assertThatThrownBy(first::awaitTurn).hasCauseInstanceOf(InterruptedIOException.class);
+    interrupted.close();
+
+    Waiter second = new Waiter(new ReplayTurn(line, disk, DIRECTORY));
+    assertThat(second.task).isNotDone();
+    holder.close();
+    second.awaitTurn();
+  }
+
+  private static ReplayTurn onOwnDisk(ReplayTurn.Line line) {
+    return new ReplayTurn(line, new SimulatedDisk(), DIRECTORY);
+  }
+
   /** Asks for a turn on another thread, and never ends it. */
   private static final class Waiter {
     final FutureTask<Boolean> task;
     final Thread thread;
 
     Waiter(ReplayTurn.Line line) {
+      this(onOwnDisk(line));
+    }
+
+    Waiter(ReplayTurn turn) {
       task =
           new FutureTask<>(
               () -> {
-                new ReplayTurn(line).awaitFor(MANY);
+                turn.awaitFor(MANY);
                 return true;
               });
       thread = new Thread(task);

@@ -123,7 +123,8 @@ class StaleSnapshotTest {
     FutureTask<Boolean> second = new FutureTask<>(() -> large.truncateTo(MANY + 1), true);
     Thread thread = new Thread(second);
 
-    try (ReplayTurn first = new ReplayTurn()) {
+    try (ReplayTurn first =
+        new ReplayTurn(ReplayTurn.PROCESS, fixture.disk, LogFixture.DIRECTORY)) {
       first.awaitFor(MANY);
       thread.start();
       while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
@@ -161,7 +162,7 @@ class StaleSnapshotTest {
     ProducerSnapshots snapshots = new ProducerSnapshots(disk, log.directory(), log.id());
 
     Thread.currentThread().interrupt();
-    try (ReplayTurn turn = new ReplayTurn()) {
+    try (ReplayTurn turn = snapshots.newReplayTurn()) {
       assertThatThrownBy(() -> snapshots.read(MANY, log.published().history(), turn))
           .isInstanceOf(InterruptedIOException.class);
     } finally {

@@ -337,7 +337,8 @@ public final class ReplicaHandle implements Partition {
     refusedBatches.clear();
     VerificationGuards guards = guards(status());
     if (guards != null) {
-      guards.clear();
+      // Less than a step is not charged, so light users need not lose theirs to a flood.
+      guards.shrinkTo((STEP_BYTES - 1) / GUARD_BYTES);
     }
   }
 

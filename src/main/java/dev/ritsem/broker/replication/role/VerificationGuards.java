@@ -7,8 +7,13 @@ import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.wire.record.RecordBatch;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +29,9 @@ public final class VerificationGuards {
 
   /** The same for all accounts, so that one cannot take all places. */
   private static final int TOTAL_MAX = GUARDS_MAX + GUARDS_MAX / 4;
+
+  /** So many of an account are limited only by the memory budget, whatever the others have. */
+  private static final int ALWAYS_ADMITTED = 100;
 
   /** Anyone can name any producer id, and must not pass the verdict on to its owner. */
   private record Key(String account, short epoch) {}
@@ -76,7 +84,8 @@ public final class VerificationGuards {
         known.seen(baseSequence);
         return known;
       }
-      if (!places.tryAcquire(account, 1, TOTAL_MAX, GUARDS_MAX)) {
+      long totalMax = places.heldBy(account) < ALWAYS_ADMITTED ? Long.MAX_VALUE : TOTAL_MAX;
+      if (!places.tryAcquire(account, 1, totalMax, GUARDS_MAX)) {
         throw new WireException(
             ErrorCode.NOT_ENOUGH_REPLICAS,
             "More than %s transactions are waiting to start in this partition"
@@ -144,14 +153,30 @@ public final class VerificationGuards {
   /** The leader's role is over. */
   public synchronized void forgetAll() {
     ended = true;
-    clear();
+    forgetIf((key, guard) -> true);
   }
 
-  /** Forgets all guards; their producers are told to retry. */
-  public synchronized void clear() {
-    guards.values().forEach(all -> all.values().forEach(VerificationGuard::forget));
-    guards.values().forEach(all -> all.keySet().forEach(this::release));
-    guards.clear();
+  /**
+   * Forgets the guards of the accounts that have the most, until no more than so many remain. Their
+   * producers are told to retry.
+   */
+  public synchronized void shrinkTo(int kept) {
+    List<String> lightestFirst =
+        guards.values().stream()
+            .flatMap(ofProducer -> ofProducer.keySet().stream())
+            .map(Key::account)
+            .distinct()
+            .sorted(Comparator.comparingLong(places::heldBy))
+            .toList();
+    Set<String> spared = new HashSet<>();
+    long sum = 0;
+    for (String account : lightestFirst) {
+      sum += places.heldBy(account);
+      if (sum <= kept) {
+        spared.add(account);
+      }
+    }
+    forgetIf((key, guard) -> !spared.contains(key.account()));
   }
 
   private synchronized void release(Key key) {
@@ -162,14 +187,18 @@ public final class VerificationGuards {
   /**
    * Removes guards that were not used since the last call, because their producers have stopped.
    */
-  public synchronized void forgetUnsettled() {
+  public void forgetUnsettled() {
+    forgetIf((key, guard) -> guard.isUnused());
+  }
+
+  private synchronized void forgetIf(BiPredicate<Key, VerificationGuard> isForgotten) {
     Iterator<Map<Key, VerificationGuard>> producers = guards.values().iterator();
     while (producers.hasNext()) {
       Map<Key, VerificationGuard> ofProducer = producers.next();
       Iterator<Map.Entry<Key, VerificationGuard>> all = ofProducer.entrySet().iterator();
       while (all.hasNext()) {
         Map.Entry<Key, VerificationGuard> guard = all.next();
-        if (guard.getValue().isUnused()) {
+        if (isForgotten.test(guard.getKey(), guard.getValue())) {
           guard.getValue().forget();
           release(guard.getKey());
           all.remove();

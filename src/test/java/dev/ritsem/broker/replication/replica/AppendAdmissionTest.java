@@ -22,6 +22,7 @@ import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendRequest.Requester;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
+import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.wire.record.ValidatedBatches;
@@ -105,6 +106,33 @@ class AppendAdmissionTest extends LogOwnerFixture {
     }
 
     assertThat(memory.transients().used()).isGreaterThan(30 * 400);
+  }
+
+  @Test
+  void aFloodOfFailedVerificationsLosesOnlyItsOwnGuards() {
+    ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+    VerificationGuard modest = guard(partition, "ada", 0);
+    modest.await(verdict -> {});
+
+    int remembered = 0;
+    List<VerificationGuard> flood = new ArrayList<>();
+    for (long producer = 1; producer <= 2_000; producer++) {
+      VerificationGuard guard = guard(partition, "mallory", producer);
+      guard.await(verdict -> {});
+      guard.settle(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+      flood.add(guard);
+      flood.removeIf(VerificationGuard::isForgotten);
+      remembered = Math.max(remembered, flood.size());
+    }
+
+    assertThat(remembered * 400L).isLessThan(memory.limit());
+    assertThat(modest.isForgotten()).isFalse();
+    assertThat(guard(partition, "ada", 0)).isSameAs(modest);
+  }
+
+  private static VerificationGuard guard(ReplicaHandle partition, String account, long producer) {
+    return Objects.requireNonNull(
+        partition.verificationGuard(account, producer, (short) 0, 0, true));
   }
 
   @Test

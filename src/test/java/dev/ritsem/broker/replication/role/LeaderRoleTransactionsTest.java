@@ -238,6 +238,27 @@ class LeaderRoleTransactionsTest {
   }
 
   @Test
+  void severalUsersCannotTakeAllGuardsEither() {
+    VerificationGuards guards = leading(EPOCH, SELF).guards();
+    for (String greedy : List.of("mallory", "trudy")) {
+      assertThatThrownBy(
+              () -> {
+                for (int producer = 0; producer <= VerificationGuards.GUARDS_MAX; producer++) {
+                  guards.guard(log, greedy, producer, (short) 0, 0, false);
+                }
+              })
+          .isInstanceOf(WireException.class);
+    }
+    assertThat(guards.size()).isEqualTo(12_500);
+
+    for (int producer = 0; producer < 100; producer++) {
+      assertThat(guards.guard(log, "modest", producer, (short) 0, 0, false)).isNotNull();
+    }
+    assertThatThrownBy(() -> guards.guard(log, "modest", 100, (short) 0, 0, false))
+        .isInstanceOf(WireException.class);
+  }
+
+  @Test
   void aUserWhoNamesTheProducerOfAnotherDoesNotDecideItsVerdict() {
     VerificationGuards guards = leading(EPOCH, SELF).guards();
     VerificationGuard forged = guards.guard(log, "forger", PRODUCER, (short) 0, 0, false);

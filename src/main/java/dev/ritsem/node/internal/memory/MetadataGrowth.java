@@ -42,11 +42,11 @@ import org.jspecify.annotations.Nullable;
  * What a request to the controller would add to a node's memory.
  *
  * @param bytes of metadata
- * @param replicas on the broker that gets the most
+ * @param replicaBytes of the active replicas on the broker that gets the most
  * @param isAdministration whether it needs permissions on the cluster, and must work after users
  *     have filled their part of the budget
  */
-record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
+record MetadataGrowth(long bytes, long replicaBytes, boolean isAdministration) {
   static final MetadataGrowth NONE = new MetadataGrowth(0, 0, false);
 
   private static final long PARTITION_BYTES = 400;
@@ -178,15 +178,18 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
     MetadataGrowth partitions =
         topic.assignments().isEmpty()
             ? spread(
+                topic.name(),
                 orDefault(topic.partitions(), settings.get(ControllerSettings.NUM_PARTITIONS)),
                 orDefault(
                     topic.replicationFactor(),
                     settings.get(ControllerSettings.DEFAULT_REPLICATION_FACTOR)),
                 image)
-            : assigned(topic.assignments().stream().map(ReplicaAssignment::brokerIds).toList());
+            : assigned(
+                topic.name(),
+                topic.assignments().stream().map(ReplicaAssignment::brokerIds).toList());
     return new MetadataGrowth(
         partitions.bytes + withCopies(topic.name()) + withCopies(topic.configs()),
-        partitions.replicas,
+        partitions.replicaBytes,
         SystemTopics.isManagedByBrokers(topic.name()));
   }
 
@@ -202,24 +205,28 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
     }
     return assignments == null
         ? spread(
+            topic.name(),
             more.totalCount() - topic.partitions().size(),
             topic.partitions().get(0).replicas().size(),
             image)
-        : assigned(assignments);
+        : assigned(topic.name(), assignments);
   }
 
   /** The controller has errors of its own for numbers that are invalid. */
-  private static MetadataGrowth spread(long partitions, int factor, ClusterImage image) {
+  private static MetadataGrowth spread(
+      String topic, long partitions, int factor, ClusterImage image) {
     int brokers = Math.max(1, BrokersImage.of(image).active().size());
     return partitions < 1 || partitions > RequestLimits.PARTITIONS_MAX || factor < 1
         ? NONE
         : new MetadataGrowth(
             partitions * PARTITION_BYTES,
-            (partitions * Math.min(factor, brokers) + brokers - 1) / brokers,
+            (partitions * Math.min(factor, brokers) + brokers - 1)
+                / brokers
+                * ReplicaSize.active(topic),
             false);
   }
 
-  private static MetadataGrowth assigned(List<List<Integer>> partitions) {
+  private static MetadataGrowth assigned(String topic, List<List<Integer>> partitions) {
     long most =
         partitions.stream()
             .flatMap(List::stream)
@@ -227,7 +234,8 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
             .values()
             .stream()
             .reduce(0L, Math::max);
-    return new MetadataGrowth(partitions.size() * PARTITION_BYTES, most, false);
+    return new MetadataGrowth(
+        partitions.size() * PARTITION_BYTES, most * ReplicaSize.active(topic), false);
   }
 
   private static MetadataGrowth sum(Stream<MetadataGrowth> parts) {
@@ -236,7 +244,7 @@ record MetadataGrowth(long bytes, long replicas, boolean isAdministration) {
             (one, other) ->
                 new MetadataGrowth(
                     one.bytes + other.bytes,
-                    one.replicas + other.replicas,
+                    one.replicaBytes + other.replicaBytes,
                     one.isAdministration && other.isAdministration))
         .orElse(NONE);
   }

@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetadataMemory {
   private static final String ADMINISTRATION = "(administration)";
-  static final long ACTIVE_REPLICA_BYTES = 20_000;
-  private static final long IDLE_REPLICA_BYTES = 3_000;
 
   /** They take over a minute, after which the controller has dropped a request. */
   private static final int MEASUREMENTS_UNTIL_DROPPED = 14;
@@ -66,13 +64,13 @@ public final class MetadataMemory {
   /**
    * An image in numbers.
    *
-   * @param mostReplicas of one fenced broker. The controller may have no report of it, so this node
-   *     stands for it
+   * @param mostReplicaBytes of the replicas of one fenced broker. The controller may have no report
+   *     of it, so this node stands for it
    */
-  private record Measured(long version, long bytes, long mostReplicas) {
+  private record Measured(long version, long bytes, long mostReplicaBytes) {
     static Measured of(ClusterImage image) {
       return new Measured(
-          image.version(), ImageSize.of(image).withCopies(), mostReplicasOfFenced(image));
+          image.version(), ImageSize.of(image).withCopies(), mostReplicaBytesOfFenced(image));
     }
   }
 
@@ -105,7 +103,7 @@ public final class MetadataMemory {
     }
     long bytes = bytesOf(growth);
     synchronized (this) {
-      long ifAllWake = growth.replicas() == 0 || growth.isAdministration() ? 0 : ifAllWakeBytes;
+      long ifAllWake = growth.replicaBytes() == 0 || growth.isAdministration() ? 0 : ifAllWakeBytes;
       admit(growth, bytes + ifAllWake)
           .ifPresent(
               refusal -> {
@@ -127,7 +125,7 @@ public final class MetadataMemory {
   }
 
   private static long bytesOf(MetadataGrowth growth) {
-    return growth.bytes() + growth.replicas() * ACTIVE_REPLICA_BYTES;
+    return growth.bytes() + growth.replicaBytes();
   }
 
   private static boolean is(ErrorCode error, @Nullable Throwable failure) {
@@ -141,7 +139,7 @@ public final class MetadataMemory {
     if (!growth.isAdministration()) {
       return budget.admit(MemoryBudget.NODE, MemoryUse.METADATA, bytes);
     }
-    return growth.replicas() > 0
+    return growth.replicaBytes() > 0
         ? budget.admitInUse(ADMINISTRATION, MemoryUse.METADATA, bytes)
         : budget.admit(ADMINISTRATION, MemoryUse.METADATA, bytes);
   }
@@ -154,10 +152,10 @@ public final class MetadataMemory {
     return new NodeRoom(budget.roomFor(MemoryUse.METADATA), budget.accountLimit());
   }
 
-  private static long mostReplicasOfFenced(ClusterImage image) {
+  private static long mostReplicaBytesOfFenced(ClusterImage image) {
     return BrokersImage.of(image).byId().values().stream()
         .filter(BrokerRegistration::fenced)
-        .mapToLong(broker -> MetadataRoom.replicasOn(broker.id(), image))
+        .mapToLong(broker -> MetadataRoom.replicaBytesOn(broker.id(), image))
         .max()
         .orElse(0);
   }
@@ -191,15 +189,15 @@ public final class MetadataMemory {
     long ofReplicas = 0;
     long ifAllActive = 0;
     for (Partition replica : replicas.all()) {
-      ifAllActive += ACTIVE_REPLICA_BYTES;
-      ofReplicas += replica.isIdle() ? IDLE_REPLICA_BYTES : ACTIVE_REPLICA_BYTES;
+      String topic = replica.id().topicPartition().topic();
+      ifAllActive += ReplicaSize.active(topic);
+      ofReplicas += replica.isIdle() ? ReplicaSize.idle(topic) : ReplicaSize.active(topic);
     }
     long ofHistory = replicas.historyBytes();
     synchronized (this) {
       measured = now;
       long reserved = budget.reserve(ifAllActive - ofReplicas);
-      ifAllWakeBytes =
-          Math.max(ifAllActive, now.mostReplicas() * ACTIVE_REPLICA_BYTES) - ofReplicas - reserved;
+      ifAllWakeBytes = Math.max(ifAllActive, now.mostReplicaBytes()) - ofReplicas - reserved;
       unmeasuredBytes -= covered;
       measurements++;
       while (!unanswered.isEmpty()

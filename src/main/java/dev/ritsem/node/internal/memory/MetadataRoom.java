@@ -88,8 +88,8 @@ public final class MetadataRoom implements GrowthLimit {
     if (events.isEmpty()) {
       return;
     }
-    Map<BrokerId, Long> newReplicas = replicasOfUser(events, image);
-    boolean needsMemory = !newReplicas.isEmpty() || isOtherGrowthOfUser(request, image);
+    Map<BrokerId, Long> newReplicaBytes = replicaBytesOfUser(events, image);
+    boolean needsMemory = !newReplicaBytes.isEmpty() || isOtherGrowthOfUser(request, image);
     long stored = events.stream().mapToLong(EventWrites::sizeOf).sum();
     boolean isLimited = needsMemory || request instanceof AlterTopicConfigs;
     ImageSize added = new ImageSize(stored + (isLimited ? HeapSize.of(events) : 0), stored);
@@ -99,7 +99,8 @@ public final class MetadataRoom implements GrowthLimit {
     }
     boolean asksNodes = needsMemory || events.stream().anyMatch(one -> addsConfig(one, image));
     Function<ImageSize, Optional<String>> ofNodes =
-        size -> asksNodes ? refusalOfNode(size, needsMemory, newReplicas, image) : Optional.empty();
+        size ->
+            asksNodes ? refusalOfNode(size, needsMemory, newReplicaBytes, image) : Optional.empty();
     if (measuredEpoch != image.controllerEpoch()
         || refusalOfSnapshot(atMost, needsMemory).isPresent()
         || ofNodes.apply(atMost).isPresent()) {
@@ -110,8 +111,8 @@ public final class MetadataRoom implements GrowthLimit {
       measuredEpoch = image.controllerEpoch();
     }
     if (asksNodes && lacksReport(image)) {
-      long mostReplicas = newReplicas.values().stream().reduce(0L, Math::max);
-      admitUnreported(added.withCopies() + mostReplicas * MetadataMemory.ACTIVE_REPLICA_BYTES);
+      long most = newReplicaBytes.values().stream().reduce(0L, Math::max);
+      admitUnreported(added.withCopies() + most);
     }
   }
 
@@ -148,14 +149,17 @@ public final class MetadataRoom implements GrowthLimit {
   }
 
   private Optional<String> refusalOfNode(
-      ImageSize size, boolean needsMemory, Map<BrokerId, Long> newReplicas, ClusterImage image) {
-    long partitions = TopicsImage.of(image).partitionCount();
+      ImageSize size,
+      boolean needsMemory,
+      Map<BrokerId, Long> newReplicaBytes,
+      ClusterImage image) {
+    long ofAll = TopicsImage.of(image).partitionCount() * ReplicaSize.ACTIVE_BYTES_MAX;
     for (BrokerId node : BrokersImage.of(image).byId().keySet()) {
       NodeRoom reported = reports.apply(node).orElse(NodeRoom.UNLIMITED);
       NodeRoom room = needsMemory ? reported : forShortConfigs(reported);
-      long more = newReplicas.getOrDefault(node, 0L);
+      long more = newReplicaBytes.getOrDefault(node, 0L);
       // Counting replicas takes longer, and a node has at most one of each partition.
-      if (!fits(room, size, partitions, more) && !fits(room, size, replicasOn(node, image), more)) {
+      if (!fits(room, size, ofAll, more) && !fits(room, size, replicaBytesOn(node, image), more)) {
         return Optional.of(
             "Node %s has no memory for more %s: delete unused ones, or increase its heap"
                 .formatted(node.value(), more > 0 ? "partitions" : "topics and configs"));
@@ -169,10 +173,11 @@ public final class MetadataRoom implements GrowthLimit {
         room.bytes() + room.replicaBytes() / SHORT_CONFIGS_PART, room.replicaBytes());
   }
 
-  private static boolean fits(NodeRoom room, ImageSize size, long replicas, long newReplicas) {
-    long ofReplicas = (replicas + newReplicas) * MetadataMemory.ACTIVE_REPLICA_BYTES;
+  private static boolean fits(
+      NodeRoom room, ImageSize size, long replicaBytes, long newReplicaBytes) {
+    long ofReplicas = replicaBytes + newReplicaBytes;
     long rest = room.bytes() - size.withCopies();
-    return newReplicas > 0
+    return newReplicaBytes > 0
         ? ofReplicas <= Math.min(rest, room.replicaBytes())
         : Math.min(ofReplicas, room.replicaBytes()) <= rest + room.replicaBytes() / SPARE_PART;
   }
@@ -200,36 +205,42 @@ public final class MetadataRoom implements GrowthLimit {
     return !growth.equals(MetadataGrowth.NONE) && !growth.isAdministration();
   }
 
-  private static Map<BrokerId, Long> replicasOfUser(
+  private static Map<BrokerId, Long> replicaBytesOfUser(
       List<MetadataEvent> events, ClusterImage image) {
     Map<BrokerId, Long> added = new TreeMap<>();
     for (MetadataEvent event : events) {
-      for (PartitionRegistration partition : createdByUser(event, image)) {
-        partition.replicas().forEach(broker -> added.merge(broker, 1L, Long::sum));
+      if (event instanceof TopicCreated created && !isInternal(created.topic())) {
+        add(created.topic().name(), created.topic().partitions(), added);
+      } else if (event instanceof PartitionsCreated created) {
+        TopicImage topic = TopicsImage.of(image).find(created.topicId());
+        if (topic == null || !isInternal(topic)) {
+          add(topic == null ? "" : topic.name(), created.partitions(), added);
+        }
       }
     }
     return added;
   }
 
-  private static List<PartitionRegistration> createdByUser(
-      MetadataEvent event, ClusterImage image) {
-    if (event instanceof TopicCreated created && !isInternal(created.topic())) {
-      return created.topic().partitions();
-    } else if (event instanceof PartitionsCreated created) {
-      TopicImage topic = TopicsImage.of(image).find(created.topicId());
-      return topic != null && isInternal(topic) ? List.of() : created.partitions();
+  private static void add(
+      String topic, List<PartitionRegistration> partitions, Map<BrokerId, Long> replicaBytes) {
+    long each = ReplicaSize.active(topic);
+    for (PartitionRegistration partition : partitions) {
+      partition.replicas().forEach(broker -> replicaBytes.merge(broker, each, Long::sum));
     }
-    return List.of();
   }
 
   private static boolean isInternal(TopicImage topic) {
     return SystemTopics.isManagedByBrokers(topic.name());
   }
 
-  static long replicasOn(BrokerId broker, ClusterImage image) {
-    return TopicsImage.of(image).all().stream()
-        .flatMap(topic -> topic.partitions().stream())
-        .filter(partition -> partition.replicas().contains(broker))
-        .count();
+  /** What the replicas of a broker take when all are active. */
+  static long replicaBytesOn(BrokerId broker, ClusterImage image) {
+    long bytes = 0;
+    for (TopicImage topic : TopicsImage.of(image).all()) {
+      long replicas =
+          topic.partitions().stream().filter(one -> one.replicas().contains(broker)).count();
+      bytes += replicas * ReplicaSize.active(topic.name());
+    }
+    return bytes;
   }
 }

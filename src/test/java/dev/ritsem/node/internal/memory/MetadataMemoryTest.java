@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
@@ -26,7 +30,10 @@ import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.replica.ReplicaHandle;
+import dev.ritsem.broker.replication.replica.TestHome;
 import dev.ritsem.testing.ReplicasInMemory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -105,6 +112,36 @@ class MetadataMemoryTest {
       memory.measure();
     }
     assertThat(admits(most)).isTrue();
+  }
+
+  @Test
+  void newReplicasCountWithTheNameOfTheirTopic() {
+    images.publish(cluster.image);
+
+    assertThat(admits(creationOf("a", 100))).isTrue();
+    assertThat(admits(creationOf("a".repeat(249), 100))).isFalse();
+  }
+
+  @Test
+  void replicasAreChargedWithTheNameOfTheirTopic() {
+    images.publish(cluster.image);
+
+    assertThat(chargeOfReplica("a".repeat(24))).isEqualTo(chargeOfReplica("a"));
+    assertThat(chargeOfReplica("a".repeat(249)) - chargeOfReplica("a")).isGreaterThan(16_000);
+  }
+
+  private long chargeOfReplica(String topic) {
+    Partition replica =
+        new ReplicaHandle(
+            new TopicIdPartition(new TopicId(7, 7), topic, 0),
+            LogConfig.defaults(),
+            new TestHome(null),
+            LeadershipLease.ALWAYS,
+            BrokerTopicMetrics.ofAllTopics());
+    MemoryBudget own = new MemoryBudget(4_000_000);
+    new MetadataMemory(own, images, new ReplicasInMemory(List.of(replica)), Settings::defaults)
+        .measure();
+    return own.used(MemoryUse.METADATA);
   }
 
   @Test
@@ -259,12 +296,13 @@ class MetadataMemoryTest {
   }
 
   private MetadataMemory measureIdleReplicas(int count) {
+    TopicIdPartition id = new TopicIdPartition(new TopicId(7, 7), "a", 0);
     Partition idle =
         (Partition)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Partition.class},
-                (proxy, isIdle, arguments) -> true);
+                (proxy, method, arguments) -> method.getName().equals("id") ? id : true);
     ReplicasInMemory replicas = new ReplicasInMemory(Collections.nCopies(count, idle));
     MetadataMemory withReplicas = new MetadataMemory(budget, images, replicas, Settings::defaults);
     images.publish(cluster.image);

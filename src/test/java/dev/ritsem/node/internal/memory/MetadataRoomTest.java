@@ -97,6 +97,16 @@ class MetadataRoomTest {
   }
 
   @Test
+  void replicasCountWithTheNameOfTheirTopic() {
+    String longest = "a".repeat(249);
+    assertRefused(creationOn(CROWDED, longest, 71));
+    commit(creationOn(CROWDED, longest, 70));
+
+    assertRefused(creationOn(CROWDED, "b", 2));
+    commit(creationOn(CROWDED, "b", 1));
+  }
+
+  @Test
   void theReplicasThatABrokerHasCountOnce() {
     commit(creationOn(CROWDED, "a", 100));
     budget.charge(MemoryBudget.NODE, MemoryUse.METADATA).resize(100 * 20_000);

@@ -4,7 +4,7 @@ import dev.ritsem.broker.metadata.topic.TopicNames;
 
 /**
  * The estimated memory of a replica, in bytes. The paths of its files and the names of its actors
- * repeat the name of its topic, so the longest name makes it 1.8 times as large as a short one.
+ * repeat the name of its topic, so the longest name counts 1.8 times as much as a short one.
  */
 final class ReplicaSize {
   private static final long ACTIVE_BYTES = 20_000;
@@ -13,6 +13,7 @@ final class ReplicaSize {
   /** The sizes above include a name of this length. */
   private static final int SHORT_NAME_CHARS = 24;
 
+  /** With a wide margin: a new leader with one segment has about 20 copies of the name. */
   private static final long ACTIVE_BYTES_PER_CHAR = 72;
 
   static final long ACTIVE_BYTES_MAX = active(TopicNames.LENGTH_MAX);

@@ -64,7 +64,7 @@ final class ConnectionTurns {
 
   /** Whether the next frame has to wait. The user of a node's frame is not known yet. */
   boolean delaysFrameOf(String account) {
-    return !isOfNode && culprits.contain(account);
+    return !isOfNode && culprits.contain(loop, account);
   }
 
   /** Decodes and handles a frame now. */
@@ -74,7 +74,7 @@ final class ConnectionTurns {
   }
 
   void takeFrameInTurn(String account, ClientNetwork network, Runnable work) {
-    requestTurn = runInTurn(round.place(account, network), work);
+    requestTurn = runInTurn(round.place(account, network), () -> takeFrame(account, work));
   }
 
   /**
@@ -114,9 +114,9 @@ final class ConnectionTurns {
     }
     // Records take turns in their handler, where they outlive the connection, as acks=0 needs.
     if (newest.api() != ApiKeys.PRODUCE && slow.contain(newest.payer())) {
-      requestTurn = runInTurn(slow, newest.payer(), task);
-    } else if (isOfNode && culprits.contain(newest.payer())) {
-      requestTurn = runInTurn(culprits, newest.payer(), task);
+      requestTurn = runInTurn(slow, newest.payer(), () -> round.run(newest::payer, task));
+    } else if (isOfNode && culprits.contain(loop, newest.payer())) {
+      requestTurn = runInTurn(culprits, newest.payer(), () -> round.run(newest::payer, task));
     } else {
       return false;
     }
@@ -144,7 +144,7 @@ final class ConnectionTurns {
     if (responseTurn == null
         && oldest.isMadeLate()
         && mayWait(oldest)
-        && culprits.contain(oldest.payer())) {
+        && culprits.contain(loop, oldest.payer())) {
       responseTurn =
           runInTurn(
               culprits,

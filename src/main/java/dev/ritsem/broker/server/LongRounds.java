@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.transport.LoopShares;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,16 +65,26 @@ public final class LongRounds {
      *
      * @param account for which it was; asked afterwards
      */
-    void run(Supplier<String> account, Runnable work) {
+    public void run(Supplier<String> account, Runnable work) {
       long since = clock.nanoTime();
       long countedBefore = totalNanos;
+      long sharedBefore = LoopShares.totalNanos(loop);
       work.run();
-      worked(account.get(), since + (totalNanos - countedBefore));
+      long now = clock.nanoTime();
+      String payer = account.get();
+      long shared = LoopShares.totalNanos(loop) - sharedBefore;
+      LoopShares.worked(loop, payer, now - since - shared, now);
+      count(payer, since + (totalNanos - countedBefore), now);
     }
 
     /** A piece of work for the account has ended. */
     public void worked(String account, long sinceNanos) {
       long now = clock.nanoTime();
+      LoopShares.worked(loop, account, now - sinceNanos, now);
+      count(account, sinceNanos, now);
+    }
+
+    private void count(String account, long sinceNanos, long now) {
       nanos += now - sinceNanos;
       totalNanos += now - sinceNanos;
       if (nanos < UNWATCHED_NANOS) {

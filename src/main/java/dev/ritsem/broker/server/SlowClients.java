@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.transport.LoopShares;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The accounts whose requests have just kept an event loop busy for long. Their next ones take
- * turns, and the loop serves all other connections between two turns. Thread-safe.
+ * turns, and the loop serves all other connections between two turns. An account gets no turn while
+ * it rests ({@link LoopShares}). Thread-safe.
  */
 public final class SlowClients {
   public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -23,7 +25,7 @@ public final class SlowClients {
 
   private final Clock clock;
   private final Map<String, Long> slowUntil = new ConcurrentHashMap<>();
-  private final Map<ScheduledExecutorService, FairExecutor> turns = new ConcurrentHashMap<>();
+  private final Map<ScheduledExecutorService, Turns> turns = new ConcurrentHashMap<>();
 
   public SlowClients(Clock clock) {
     this.clock = clock;
@@ -38,11 +40,20 @@ public final class SlowClients {
     return slowUntil.containsKey(account);
   }
 
+  /** The same, or whether it has just had its share of this loop. On the loop. */
+  public boolean contain(ScheduledExecutorService loop, String account) {
+    return contain(account) || LoopShares.takesTurns(loop, account);
+  }
+
   /** An account's work has ended, or was interrupted. */
   public void worked(String account, long sinceNanos) {
-    long now = clock.nanoTime();
-    if (now - sinceNanos > TURN_NANOS) {
-      add(account, now);
+    worked(account, sinceNanos, clock.nanoTime());
+  }
+
+  /** The same for a caller that has just read the clock. */
+  public void worked(String account, long sinceNanos, long nowNanos) {
+    if (nowNanos - sinceNanos > TURN_NANOS) {
+      add(account, nowNanos);
     }
   }
 
@@ -56,20 +67,65 @@ public final class SlowClients {
 
   /** A place for one turn, which can be given up. */
   public FairExecutor.Place place(ScheduledExecutorService loop, String account) {
-    return turns
-        .computeIfAbsent(loop, first -> FairExecutor.inOrder(new Turns(loop), 1))
-        .place(account);
+    return turns.computeIfAbsent(loop, Turns::new).place(account);
+  }
+
+  /** The turns of one account on one loop. They wait here during a rest, and hold up no others. */
+  private static final class AccountLane implements Executor {
+    private final FairExecutor waiting = FairExecutor.inOrder(this, 1);
+    private final Turns turns;
+    private final String account;
+
+    private volatile boolean hasNext;
+
+    AccountLane(Turns turns, String account) {
+      this.turns = turns;
+      this.account = account;
+    }
+
+    @Override
+    public void execute(Runnable turn) {
+      hasNext = true;
+      turns.accounts.place(account).execute(() -> run(turn));
+    }
+
+    private void run(Runnable turn) {
+      long rest = LoopShares.restNanos(turns.loop, account);
+      if (rest > 0) {
+        var unused = turns.loop.schedule(() -> execute(turn), rest, TimeUnit.NANOSECONDS);
+        return;
+      }
+      hasNext = false;
+      try {
+        turn.run();
+      } finally {
+        if (!hasNext) {
+          turns.lanes.remove(account, this);
+        }
+      }
+    }
   }
 
   /** Runs turns on one loop. After a long one, the other connections get about as much time. */
   private final class Turns implements Executor {
     private final ScheduledExecutorService loop;
+    private final FairExecutor accounts = FairExecutor.inOrder(this, 1);
+
+    /** Of the accounts that have turns waiting. */
+    private final Map<String, AccountLane> lanes = new ConcurrentHashMap<>();
 
     /** When the pause after a long turn ends; null without one. Used on the loop. */
     private @Nullable Long pausedUntil;
 
     Turns(ScheduledExecutorService loop) {
       this.loop = loop;
+    }
+
+    FairExecutor.Place place(String account) {
+      return lanes
+          .computeIfAbsent(account, first -> new AccountLane(this, account))
+          .waiting
+          .place(account);
     }
 
     /** Unlike other tasks, a scheduled one runs only after the loop has read its sockets. */

@@ -48,7 +48,7 @@ public final class TlsTurns extends ChannelDuplexHandler {
     if (place == null && !hasTurn) {
       account
           .get()
-          .filter(rounds.culprits()::contain)
+          .filter(owner -> rounds.culprits().contain(context.executor(), owner))
           .ifPresent(culprit -> awaitTurn(context, culprit));
     }
     return place == null;

@@ -20,10 +20,22 @@ final class PollingEventLoop extends SingleThreadIoEventLoop {
   private final LoopBacklog backlog =
       new LoopBacklog(super::execute, this::inEventLoop, () -> ticker().nanoTime(), TASK_NANOS_MAX);
 
+  private final LoopShares shares;
+
   private long tasksBeganNanos;
 
   PollingEventLoop(IoEventLoopGroup parent, Executor thread, IoHandlerFactory sockets) {
     super(parent, thread, sockets);
+    this.shares = new LoopShares(this::afterRound, () -> ticker().nanoTime(), parent);
+  }
+
+  LoopShares shares() {
+    return shares;
+  }
+
+  /** A scheduled task runs only after the loop has read its sockets. */
+  private void afterRound(Runnable task) {
+    var unused = schedule(task, 0, TimeUnit.NANOSECONDS);
   }
 
   @Override

@@ -47,7 +47,7 @@ public final class ReadingTurns {
       return;
     }
     SlowClients slow = rounds.culprits();
-    if (slow.contain(account)) {
+    if (slow.contain(connection.eventLoop(), account)) {
       FairExecutor.Place place = slow.place(connection.eventLoop(), account);
       places.add(place);
       Callbacks.logFailure(
@@ -72,9 +72,8 @@ public final class ReadingTurns {
 
   private void run(Runnable reading) {
     startNanos = clock.nanoTime();
-    reading.run();
+    rounds.of(connection.eventLoop()).run(() -> account, reading);
     rounds.culprits().worked(account, startNanos);
-    rounds.of(connection.eventLoop()).worked(account, startNanos);
   }
 
   /** Whether the present reading should leave further partitions for the next request. */

@@ -224,7 +224,7 @@ public final class ShareSessions {
           rounds.culprits().worked(session.account(), startNanos);
           rounds.of(session.connection().eventLoop()).worked(session.account(), startNanos);
         };
-    if (rounds.culprits().contain(session.account())) {
+    if (rounds.culprits().contain(session.connection().eventLoop(), session.account())) {
       Callbacks.logFailure(
           rounds.culprits().nextTurn(session.connection(), session.account()).thenRun(eviction));
     } else {

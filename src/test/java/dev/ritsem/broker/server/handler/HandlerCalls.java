@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -115,6 +116,13 @@ public final class HandlerCalls {
   public record SomeConnection(
       String listenerName, @Nullable InetAddress localAddress, RequestServices services)
       implements Connection {
+    /** Handlers book their time to it, but it runs no task. */
+    private static final ScheduledExecutorService NO_LOOP = new ScheduledThreadPoolExecutor(0);
+
+    static {
+      NO_LOOP.shutdown();
+    }
+
     public SomeConnection(String listenerName, @Nullable InetAddress localAddress) {
       this(listenerName, localAddress, RequestServices.NONE);
     }
@@ -136,7 +144,7 @@ public final class HandlerCalls {
 
     @Override
     public ScheduledExecutorService eventLoop() {
-      throw new UnsupportedOperationException("this handler needs no event loop");
+      return NO_LOOP;
     }
 
     @Override

@@ -14,7 +14,9 @@ import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.TransactionVerification;
 import dev.ritsem.wire.record.CompressionTime;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.transport.LoopShares;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.jspecify.annotations.Nullable;
@@ -94,12 +96,14 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     }
 
     @Nullable CompletionStage<?> next() {
-      if (!hasWaited && slow.contain(account)) {
+      ScheduledExecutorService loop = context.connection().eventLoop();
+      if (!hasWaited && slow.contain(loop, account)) {
         hasWaited = true;
         return slow.nextTurn(context.connection(), account);
       }
       hasWaited = false;
       long start = clock.nanoTime();
+      long sharedBefore = LoopShares.totalNanos(loop);
       try (PeakMemory peak = new PeakMemory(memory.transients(), account)) {
         CompletionStage<?> awaited =
             operation.run(
@@ -107,7 +111,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
                 compression,
                 peak,
                 () -> clock.nanoTime() - start > SlowClients.TURN_NANOS);
-        slow.worked(account, start);
+        long now = clock.nanoTime();
+        slow.worked(account, start, now);
+        long shared = LoopShares.totalNanos(loop) - sharedBefore;
+        LoopShares.worked(loop, account, now - start - shared, now);
         return awaited;
       }
     }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class ReadBatches implements LogBatches {
   private static final int CHUNK_BYTES = 4096;
 
+  /** A byte of empty deflate blocks takes about as long as so many bytes of output. */
+  private static final long GZIP_INPUT_WEIGHT = 64;
+
   private static final Comparator<AbortedTransaction> BY_PRODUCER =
       Comparator.comparingLong(AbortedTransaction::producerId)
           .thenComparingLong(AbortedTransaction::firstOffset)
@@ -104,7 +107,9 @@ final class ReadBatches implements LogBatches {
           keys.add(new RecordKey(record.offset(), key == null ? null : key.hashCode()));
         }
       }
-      decompressed.add(all.readBytes());
+      boolean isGzip = whole.compressionId() == Compression.GZIP.id();
+      long inputBytes = isGzip ? GZIP_INPUT_WEIGHT * whole.sizeInBytes() : 0;
+      decompressed.add(Math.max(all.readBytes(), inputBytes));
     }
     return keys;
   }

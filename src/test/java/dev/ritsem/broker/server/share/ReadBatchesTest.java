@@ -14,6 +14,7 @@ import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,28 @@ class ReadBatchesTest {
     assertThat(batches).map(LogBatch::firstOffset).containsExactly(4L);
     others.release();
     assertThat(batches).map(LogBatch::firstOffset).containsExactly(4L, 5L);
+  }
+
+  @Test
+  void theBatchesEndAfterTheKeysOfMuchGzipInput() {
+    byte[] value = new byte[800_000];
+    new Random(1).nextBytes(value);
+    ByteBuffer bytes = ByteBuffer.allocate(4 << 20);
+    for (int offset = 0; offset < 5; offset++) {
+      try (BatchBuilder batch = new BatchBuilder(Compression.GZIP).baseOffset(offset)) {
+        batch.append(0, null, ByteBuffer.wrap(value), List.of());
+        bytes.put(batch.build());
+      }
+    }
+    ReadBatches batches = read(bytes.flip());
+
+    int count = 0;
+    for (LogBatch batch : batches) {
+      assertThat(batches.keys(batch, 0, 5)).hasSize(1);
+      count++;
+    }
+
+    assertThat(count).isEqualTo(3);
   }
 
   private static ReadBatches read(ByteBuffer batches) {

@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
  * The time that accounts take of one event loop, over all kinds of work. Each round trip of a
  * client waits for the loop's present round, and a client needs dozens to start. So while other
  * accounts use the node, an account that makes a round long takes turns, and rests for as long as
- * its slow work took. Used on the loop.
+ * its slow work took beyond {@link #NO_REST_NANOS}. Used on the loop.
  */
 public final class LoopShares {
   /** So much work is not attributed, and shorter pieces of work are followed by no rest. */
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final long ROUND_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** Ordinary large batches take up to so much of a round, and a rest may leave the loop idle. */
+  private static final long NO_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** A pause of the whole JVM also counts as work. */
   private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
@@ -126,7 +129,8 @@ public final class LoopShares {
     }
     long inRound = roundNanosByAccount.merge(account, took, Long::sum);
     if (inRound > ROUND_NANOS_MAX && areOthersActive(account, now)) {
-      limit(account, took > SHORT_NANOS ? took : 0, inRound * TURNS_FACTOR);
+      long excess = Math.max(0, inRound - NO_REST_NANOS);
+      limit(account, took > SHORT_NANOS ? Math.min(took, excess) : 0, inRound * TURNS_FACTOR);
     }
   }
 

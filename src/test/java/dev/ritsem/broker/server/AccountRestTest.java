@@ -37,7 +37,7 @@ class AccountRestTest {
 
     loop.submit(
             () -> {
-              work(loop, "mallory", 240);
+              work(loop, "mallory", 290);
               queue
                   .place(loop, "mallory")
                   .execute(() -> ofMallory.complete(loop.ticker().nanoTime()));
@@ -60,6 +60,21 @@ class AccountRestTest {
               assertThat(rounds.culprits().contain(loop, "mallory")).isTrue();
               assertThat(rounds.culprits().contain(loop, "alice")).isFalse();
               assertThat(LoopShares.restNanos(loop, "mallory")).isNotPositive();
+            })
+        .get();
+  }
+
+  @Test
+  void ordinaryLargeBatchesTakeTurnsWithoutARest() throws Exception {
+    loop.submit(
+            () -> {
+              work(loop, "alice", 0);
+              work(loop, "bob", 25);
+              work(loop, "bob", 25);
+              assertThat(LoopShares.restNanos(loop, "bob")).isNotPositive();
+              assertThat(rounds.culprits().contain(loop, "bob")).isTrue();
+              work(loop, "carol", 60);
+              assertThat(LoopShares.restNanos(loop, "carol")).isLessThanOrEqualTo(10_000_000);
             })
         .get();
   }

@@ -32,12 +32,18 @@ public final class PrefixExecutor {
 
   /**
    * Runs a task, or sheds load if the target rejects it: the busiest prefix loses its newest task.
-   * If the target has a bounded queue, submit all tasks this way.
+   * If the target has a bounded queue, submit all tasks this way. Prefixes that arrive while the
+   * task runs go before its own.
    *
    * @param onShed runs instead of the task if the task is shed, now or later
    */
   public void executeOrShed(String topic, Runnable task, Runnable onShed) {
-    add(topic, new Waiting(task, onShed));
+    Runnable turn =
+        () -> {
+          task.run();
+          endTurn(topic);
+        };
+    add(topic, new Waiting(turn, onShed));
     try {
       target.execute(() -> next().task().run());
     } catch (RejectedExecutionException full) {
@@ -47,6 +53,10 @@ public final class PrefixExecutor {
 
   private synchronized void add(String topic, Waiting task) {
     waiting.add(topic, task);
+  }
+
+  private synchronized void endTurn(String topic) {
+    waiting.endTurn(topic);
   }
 
   private synchronized Waiting shed() {

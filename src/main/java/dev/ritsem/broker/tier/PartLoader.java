@@ -216,7 +216,7 @@ final class PartLoader {
 
   private @Nullable ByteBuffer transfer(int position, int size, boolean goesOn)
       throws IOException, RemoteStorageException {
-    ByteBuffer memory = node.cache().allocate(size, keep);
+    ByteBuffer memory = node.cache().allocate(segment.topicIdPartition().topic(), size, keep);
     if (memory == null) {
       if (keep != null) {
         return null;

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.tier;
 
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.RecordsSlice;
@@ -9,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * fixed amount: what responses still send counts, too. They keep at most half of it, so that
  * clients who do not read their responses cannot stop the downloads of others. Parts that a
  * consumer has read to the end make room first, because those that were downloaded ahead of a
- * consumer are needed soon. Thread-safe.
+ * consumer are needed soon. Those make room only for their own topic, or for one that holds less
+ * ({@link CacheShares}). Thread-safe.
  */
 final class RemoteBatchCache {
   /**
@@ -42,7 +44,12 @@ final class RemoteBatchCache {
    */
   private static final long DOWNLOAD_WAIT_MS_MAX = 250;
 
+  /** A part that is not used for this long has probably lost its consumer. */
+  private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final long bytesMax;
+  private final Clock clock;
+  private final CacheShares shares = new CacheShares();
   private final Map<Uuid, NavigableMap<Long, RemoteBatches>> parts = new HashMap<>();
 
   /** Parts that a consumer has read to the end, and the others; least recently used first. */
@@ -62,7 +69,8 @@ final class RemoteBatchCache {
   /** The memory that responses cannot keep, in parts. */
   private final Semaphore forDownloads;
 
-  RemoteBatchCache(long bytesMax) {
+  RemoteBatchCache(long bytesMax, Clock clock) {
+    this.clock = clock;
     // Enough for two downloads at once.
     this.bytesMax = Math.max(3L * PART_BYTES, bytesMax);
     this.forDownloads = new Semaphore(downloadsMax(), /* fair= */ true);
@@ -98,7 +106,7 @@ final class RemoteBatchCache {
    * @param keep a part that must not make room for it
    * @throws IOException if there is never as much
    */
-  synchronized @Nullable ByteBuffer allocate(int size, @Nullable RemoteBatches keep)
+  synchronized @Nullable ByteBuffer allocate(String topic, int size, @Nullable RemoteBatches keep)
       throws IOException {
     int capacity = Math.max(PART_BYTES, size);
     if (!canHold(size)) {
@@ -110,13 +118,16 @@ final class RemoteBatchCache {
               bytesMax));
     }
     while (bytes + capacity > bytesMax) {
-      if (!removeOldest(finished, keep) && !removeOldest(unfinished, keep)) {
+      RemoteBatches evicted = nextToEvict(topic, keep);
+      if (evicted == null) {
         return null;
       }
+      remove(evicted);
     }
     ByteBuffer used = capacity == PART_BYTES ? free.pollFirst() : null;
     ByteBuffer memory = used == null ? ByteBuffer.allocateDirect(capacity) : used.clear();
     bytes += capacity;
+    shares.add(topic, memory);
     return memory;
   }
 
@@ -132,25 +143,47 @@ final class RemoteBatchCache {
   /** Gives memory back that was not {@link #add added}. */
   synchronized void free(ByteBuffer memory) {
     bytes -= memory.capacity();
+    shares.remove(memory);
     if (memory.capacity() == PART_BYTES) {
       free.addFirst(memory);
     }
   }
 
-  private boolean removeOldest(Map<RemoteBatches, Uuid> byAge, @Nullable RemoteBatches keep) {
-    Iterator<Map.Entry<RemoteBatches, Uuid>> all = byAge.entrySet().iterator();
-    while (all.hasNext()) {
-      Map.Entry<RemoteBatches, Uuid> oldest = all.next();
-      if (!oldest.getKey().hasReaders() && !oldest.getKey().equals(keep)) {
-        all.remove();
-        remove(oldest.getValue(), oldest.getKey());
-        return true;
+  /** The part that makes room for a download of a topic; null if none may. */
+  private @Nullable RemoteBatches nextToEvict(String topic, @Nullable RemoteBatches keep) {
+    for (RemoteBatches part : finished.keySet()) {
+      if (!part.hasReaders() && !part.equals(keep)) {
+        return part;
       }
     }
-    return false;
+    long nowNanos = clock.nanoTime();
+    RemoteBatches heaviest = null;
+    for (RemoteBatches part : unfinished.keySet()) {
+      if (part.hasReaders() || part.equals(keep)) {
+        continue;
+      }
+      if (nowNanos - part.usedNanos() >= ABANDONED_NANOS) {
+        return part;
+      }
+      String holder = shares.topicOf(part.memory());
+      if ((heaviest == null || shares.holdsMore(holder, shares.topicOf(heaviest.memory())))
+          && (holder.equals(topic) || shares.holdsMore(holder, topic))) {
+        heaviest = part;
+      }
+    }
+    return heaviest;
   }
 
-  private void remove(Uuid segment, RemoteBatches part) {
+  private void touch(Map<RemoteBatches, Uuid> byAge, Uuid segment, RemoteBatches part) {
+    finished.remove(part);
+    unfinished.remove(part);
+    byAge.put(part, segment);
+    part.usedAt(clock.nanoTime());
+  }
+
+  private void remove(RemoteBatches part) {
+    Uuid segment =
+        Objects.requireNonNull((finished.containsKey(part) ? finished : unfinished).remove(part));
     NavigableMap<Long, RemoteBatches> ofSegment = parts.get(segment);
     if (ofSegment != null) {
       ofSegment.remove(part.startOffset(), part);
@@ -168,7 +201,7 @@ final class RemoteBatchCache {
     RemoteBatches before = ofSegment.get(part.startOffset());
     if (before == null || before.endOffset() < part.endOffset()) {
       ofSegment.put(part.startOffset(), part);
-      unfinished.put(part, segment);
+      touch(unfinished, segment, part);
     } else {
       free(part.memory());
     }
@@ -194,9 +227,7 @@ final class RemoteBatchCache {
   synchronized @Nullable RemoteBatches use(Uuid segment, long offset) {
     RemoteBatches part = find(segment, offset);
     if (part != null) {
-      finished.remove(part);
-      unfinished.remove(part);
-      unfinished.put(part, segment);
+      touch(unfinished, segment, part);
     }
     return part;
   }
@@ -279,9 +310,7 @@ final class RemoteBatchCache {
     }
     part.readerCame();
     LogRead read = part.read(offset, maxBytes, atLeastOneBatch, upToOffset, () -> released(part));
-    finished.remove(part);
-    unfinished.remove(part);
-    (read.upToOffset() < part.endOffset() ? unfinished : finished).put(part, segment);
+    touch(read.upToOffset() < part.endOffset() ? unfinished : finished, segment, part);
     return read;
   }
 

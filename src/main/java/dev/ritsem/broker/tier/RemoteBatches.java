@@ -26,6 +26,7 @@ final class RemoteBatches {
   private volatile AbortedSearches.@Nullable PausedSearch search;
   private long startOffset;
   private int readers;
+  private long usedNanos;
 
   /**
    * The aborted transactions that overlap the batches.
@@ -192,6 +193,14 @@ final class RemoteBatches {
   }
 
   // Guarded by the cache.
+
+  long usedNanos() {
+    return usedNanos;
+  }
+
+  void usedAt(long nanos) {
+    usedNanos = nanos;
+  }
 
   boolean hasReaders() {
     return readers > 0;

@@ -24,38 +24,45 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds records of remote segments by their timestamps, on threads of its own, because a search
- * waits for downloads. Thread-safe; does not block.
+ * waits for downloads. A search takes a new turn for the download of each part, and another to
+ * decode it, so a long one keeps no thread from other topics. Thread-safe; does not block.
  */
 final class RemoteTimeSearches {
+  /**
+   * The default timeout of Kafka's clients. A search outlives its connection, so a client gets more
+   * only if the node's own limit is higher.
+   */
+  private static final long CLIENT_LIMIT_MS_MAX = 60_000;
 
-  private final DecodingTurns decodings;
+  private final PrefixExecutor decoders;
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
-  private final PrefixExecutor queue;
+  private final PrefixExecutor downloaders;
   private final ScheduledExecutorService timer;
   private final LongSupplier limitMs;
   private final BlockingWaits waits;
 
   /**
-   * @param decodings how many searches may copy and decompress records at once
-   * @param threads refuses a search if too many wait
+   * @param decoders copy and decompress records; refuses a search if too many wait
+   * @param threads wait for downloads; refuses a search if too many wait
    * @param limitMs for searches without a time limit
    */
   RemoteTimeSearches(
-      DecodingTurns decodings,
+      Executor decoders,
       RemoteReader reader,
       RemoteIndexes indexes,
       Executor threads,
       ScheduledExecutorService timer,
       LongSupplier limitMs,
       BlockingWaits waits) {
-    this.decodings = decodings;
+    this.decoders = new PrefixExecutor(decoders);
     this.reader = reader;
     this.indexes = indexes;
-    this.queue = new PrefixExecutor(threads);
+    this.downloaders = new PrefixExecutor(threads);
     this.timer = timer;
     this.limitMs = limitMs;
     this.waits = waits;
@@ -72,16 +79,14 @@ final class RemoteTimeSearches {
       long timestampMs,
       OffsetRange notLocal,
       int givenLimitMs) {
-    CompletableFuture<Optional<TimestampAndOffset>> search = new CompletableFuture<>();
-    queue.executeOrShed(
-        topic,
-        () -> run(topic, search, segments, timestampMs, notLocal),
-        () ->
-            search.completeExceptionally(
-                new WireException(
-                    ErrorCode.UNKNOWN_SERVER_ERROR,
-                    "Too many offset lookups are waiting for remote storage")));
-    long limit = givenLimitMs > 0 ? givenLimitMs : limitMs.getAsLong();
+    SteppedSearch steps = new SteppedSearch(topic, segments, timestampMs, notLocal);
+    CompletableFuture<Optional<TimestampAndOffset>> search = steps.result;
+    steps.submit(downloaders, steps::download);
+    long configured = limitMs.getAsLong();
+    long limit =
+        givenLimitMs > 0
+            ? Math.min(givenLimitMs, Math.max(configured, CLIENT_LIMIT_MS_MAX))
+            : configured;
     Future<?> end =
         timer.schedule(
             () -> {
@@ -98,78 +103,116 @@ final class RemoteTimeSearches {
     return search.whenComplete((found, failure) -> end.cancel(false));
   }
 
-  // A plugin may throw anything, and the request needs a response.
-  private void run(
-      String topic,
-      CompletableFuture<Optional<TimestampAndOffset>> search,
-      Supplier<RemoteSegments> current,
-      long timestampMs,
-      OffsetRange notLocal) {
-    try {
-      RemoteSegments segments = current.get();
-      // Retention may have dropped segments while the search waited.
-      long from = Math.max(notLocal.from(), segments.logStartOffset());
-      Optional<TimestampAndOffset> found =
-          first(topic, search, segments, current, timestampMs, from);
-      long unknown = segments.firstUnknownFrom(from);
-      if (unknown < notLocal.to() && found.filter(one -> one.offset() < unknown).isEmpty()) {
-        search.completeExceptionally(TieredLog.noSegmentWith(unknown));
-      } else {
-        search.complete(found);
-      }
-    } catch (Throwable e) {
-      HeapExhaustion.report(e);
-      search.completeExceptionally(
-          new WireException(
-              ErrorCode.UNKNOWN_SERVER_ERROR, "The remote storage failed: " + e.getMessage()));
-    }
+  private interface SearchStep {
+    void run() throws IOException, RemoteStorageException, InterruptedException;
   }
 
-  /** Ends early if the search has, because its time is up. */
-  private Optional<TimestampAndOffset> first(
-      String topic,
-      CompletableFuture<?> search,
-      RemoteSegments segments,
-      Supplier<RemoteSegments> current,
-      long timestampMs,
-      long fromOffset)
-      throws IOException, RemoteStorageException, InterruptedException {
-    for (RemoteLogSegmentMetadata segment : segments.all()) {
-      if (search.isDone()) {
-        break;
-      }
-      if (segment.maxTimestampMs() < timestampMs || segment.endOffset() < fromOffset) {
-        continue;
-      }
-      long offset =
-          Math.max(
-              Math.max(fromOffset, segment.startOffset()),
-              indexes.offsetBefore(segment, timestampMs));
-      long end = segments.abandonedFrom(segment);
-      while (offset <= segment.endOffset() && offset < end && !search.isDone()) {
-        Duration limit = StorageCalls.limit(segment.segmentSizeInBytes());
-        waits.await(reader.fetch(current, segment, offset), limit, "the download failed");
-        // Only after the download, so that a turn never waits for the storage.
-        CompletableFuture<Void> turn = decodings.request(topic);
-        try {
-          if (!turn.isDone()) {
-            waits.await(CompletableFuture.anyOf(turn, search), limit, "no turn to read records");
-          }
-          // The part may have been evicted while this search waited; then it is fetched again.
-          LogRead read = search.isDone() ? null : reader.borrow(segment, offset, end);
-          if (read != null) {
-            Optional<TimestampAndOffset> found = firstIn(read.takeBytes(), timestampMs, fromOffset);
-            if (found.isPresent()) {
-              return found;
-            }
-            offset = read.upToOffset();
-          }
-        } finally {
-          decodings.end(topic, turn);
+  /** One search. Each step submits the next as its last action, so one thread at a time uses it. */
+  private final class SteppedSearch {
+    private final CompletableFuture<Optional<TimestampAndOffset>> result =
+        new CompletableFuture<>();
+    private final String topic;
+    private final Supplier<RemoteSegments> current;
+    private final long timestampMs;
+    private final OffsetRange notLocal;
+
+    /** The search goes on here. */
+    private long offset;
+
+    /** The segment that is being searched, up to {@link #end}; null before the first. */
+    private @Nullable RemoteLogSegmentMetadata segment;
+
+    private long end;
+
+    /** The lowest offset that had no segment when the search could have passed it. */
+    private long unknown = Long.MAX_VALUE;
+
+    SteppedSearch(
+        String topic, Supplier<RemoteSegments> current, long timestampMs, OffsetRange notLocal) {
+      this.topic = topic;
+      this.current = current;
+      this.timestampMs = timestampMs;
+      this.notLocal = notLocal;
+      this.offset = notLocal.from();
+    }
+
+    void submit(PrefixExecutor threads, SearchStep step) {
+      threads.executeOrShed(
+          topic,
+          () -> run(step),
+          () -> fail("Too many offset lookups are waiting for remote storage"));
+    }
+
+    // A plugin may throw anything, and the request needs a response.
+    private void run(SearchStep step) {
+      try {
+        if (!result.isDone()) {
+          step.run();
         }
+      } catch (Throwable e) {
+        HeapExhaustion.report(e);
+        fail("The remote storage failed: " + e.getMessage());
       }
     }
-    return Optional.empty();
+
+    private void fail(String message) {
+      result.completeExceptionally(new WireException(ErrorCode.UNKNOWN_SERVER_ERROR, message));
+    }
+
+    /** Blocks, so that no more searches download at once than there are threads. */
+    void download() throws IOException, RemoteStorageException, InterruptedException {
+      RemoteLogSegmentMetadata from = segment != null && offset < end ? segment : nextSegment();
+      if (from == null) {
+        finish(Optional.empty());
+      } else if (offset >= end) {
+        submit(downloaders, this::download);
+      } else {
+        Duration limit = StorageCalls.limit(from.segmentSizeInBytes());
+        waits.await(reader.fetch(current, from, offset), limit, "the download failed");
+        submit(decoders, () -> decode(from));
+      }
+    }
+
+    /** Moves on to the next segment that may have the record; null if there is none. */
+    private @Nullable RemoteLogSegmentMetadata nextSegment()
+        throws IOException, RemoteStorageException {
+      RemoteSegments segments = current.get();
+      // Retention may have dropped segments while the search waited.
+      offset = Math.max(offset, segments.logStartOffset());
+      unknown = Math.min(unknown, segments.firstUnknownFrom(offset));
+      for (RemoteLogSegmentMetadata next : segments.all()) {
+        end = Math.min(next.endOffset() + 1, segments.abandonedFrom(next));
+        if (next.maxTimestampMs() >= timestampMs && offset < end) {
+          segment = next;
+          long indexed = Math.max(next.startOffset(), indexes.offsetBefore(next, timestampMs));
+          offset = Math.min(end, Math.max(offset, indexed));
+          return next;
+        }
+      }
+      return null;
+    }
+
+    private void decode(RemoteLogSegmentMetadata from) throws IOException {
+      // The part may have been evicted while this search waited; then it is fetched again.
+      LogRead read = reader.borrow(from, offset, end);
+      if (read != null) {
+        Optional<TimestampAndOffset> found = firstIn(read.takeBytes(), timestampMs, offset);
+        if (found.isPresent()) {
+          finish(found);
+          return;
+        }
+        offset = read.upToOffset();
+      }
+      submit(downloaders, this::download);
+    }
+
+    private void finish(Optional<TimestampAndOffset> found) {
+      if (unknown < notLocal.to() && found.filter(one -> one.offset() < unknown).isEmpty()) {
+        result.completeExceptionally(TieredLog.noSegmentWith(unknown));
+      } else {
+        result.complete(found);
+      }
+    }
   }
 
   private static Optional<TimestampAndOffset> firstIn(

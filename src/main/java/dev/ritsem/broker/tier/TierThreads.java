@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PrefixExecutor;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.tier.config.TierSettings;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -31,6 +32,7 @@ final class TierThreads {
   private final Pool followers;
   private final Pool readers;
   private final Pool searches;
+  private final Pool decoders;
   private final Pool scrubber;
   private final Pool deletionChecks;
   private final Pool sweeper;
@@ -69,6 +71,12 @@ final class TierThreads {
             "tier-search",
             settings.get().get(TierSettings.READER_MAX_PENDING_TASKS),
             now -> now.get(TierSettings.READER_THREADS));
+    // Each one holds a copy of a batch, and the memory to decompress it.
+    this.decoders =
+        new Pool(
+            "tier-decoder",
+            settings.get().get(TierSettings.READER_MAX_PENDING_TASKS),
+            now -> LogView.TIME_LOOKUPS_MAX);
     // At most one task for each partition, and one for the next object that is due.
     this.scrubber = new Pool("tier-scrubber", UNLIMITED, now -> 1);
     // One task for each partition. Each upload is followed by a check, so they need as many
@@ -80,7 +88,15 @@ final class TierThreads {
     this.sweeper = new Pool("tier-sweeper", UNLIMITED, now -> 1);
     this.all =
         List.of(
-            copiers, expirations, followers, readers, searches, scrubber, deletionChecks, sweeper);
+            copiers,
+            expirations,
+            followers,
+            readers,
+            searches,
+            decoders,
+            scrubber,
+            deletionChecks,
+            sweeper);
     adapt();
   }
 
@@ -163,6 +179,10 @@ final class TierThreads {
 
   Pool searches() {
     return searches;
+  }
+
+  Pool decoders() {
+    return decoders;
   }
 
   Pool scrubber() {

@@ -10,7 +10,6 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.ClockAndRandomness;
-import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -116,7 +115,7 @@ public final class TieredStorage {
             parts.sources().clock(),
             () ->
                 Math.min(memory / INDEX_PART, setting(TierSettings.INDEX_CACHE_TOTAL_SIZE_BYTES)));
-    RemoteBatchCache cache = new RemoteBatchCache(memory);
+    RemoteBatchCache cache = new RemoteBatchCache(memory, parts.sources().clock());
     Downloads downloads =
         new Downloads(
             threads.readers(),
@@ -143,7 +142,7 @@ public final class TieredStorage {
         new RemoteReader(streams, threads.calls(), indexes, scans, cache, downloads, metrics);
     this.searches =
         new RemoteTimeSearches(
-            new DecodingTurns(LogView.TIME_LOOKUPS_MAX),
+            threads.decoders(),
             reader,
             indexes,
             threads.searches(),

@@ -56,7 +56,7 @@ class CompactedRemoteLogTest {
           calls,
           indexes,
           scans,
-          new RemoteBatchCache(8L * RemoteBatchCache.PART_BYTES),
+          new RemoteBatchCache(8L * RemoteBatchCache.PART_BYTES, clock),
           new Downloads(
               Runnable::run,
               () -> 10,

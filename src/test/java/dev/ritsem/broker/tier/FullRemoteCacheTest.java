@@ -13,11 +13,11 @@ class FullRemoteCacheTest extends TieredPartitionInMemory {
   @Test
   void aReadIsEmptyUntilThereIsMemoryForItsDownload(@TempDir Path directory) throws Exception {
     int bytes = 3 * RemoteBatchCache.PART_BYTES;
-    RemoteBatchCache cache = new RemoteBatchCache(bytes);
+    RemoteBatchCache cache = new RemoteBatchCache(bytes, clock);
     Log log = fill(directory);
     work(lead(log, 1, newReader(cache)));
     assertThat(log.applyRetention()).isPositive();
-    ByteBuffer all = Objects.requireNonNull(cache.allocate(bytes, null));
+    ByteBuffer all = Objects.requireNonNull(cache.allocate("orders", bytes, null));
 
     assertThat(read(log, 0).remaining()).isZero();
 

@@ -85,7 +85,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
               calls,
               indexes,
               scans,
-              new RemoteBatchCache(16L * RemoteBatchCache.PART_BYTES),
+              new RemoteBatchCache(16L * RemoteBatchCache.PART_BYTES, clock),
               downloads,
               new TierMetrics());
       TieredPartition partition = lead(log, 2, ahead);
@@ -132,13 +132,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
     List<Runnable> waiting = new ArrayList<>();
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            new DecodingTurns(1),
-            reader,
-            indexes,
-            waiting::add,
-            timer,
-            () -> 1,
-            BlockingWaits.BLOCKING);
+            Runnable::run, reader, indexes, waiting::add, timer, () -> 1, BlockingWaits.BLOCKING);
 
     assertThat(
             searches

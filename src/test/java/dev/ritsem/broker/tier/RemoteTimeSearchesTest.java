@@ -9,14 +9,18 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.read.TimestampAndOffset;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RemoteTimeSearchesTest extends TieredPartitionInMemory {
   private static final int SEGMENTS = 3;
+
+  private final List<Runnable> decodings = new ArrayList<>();
+  private RemoteSegments uploaded = RemoteSegments.NONE;
 
   /** A new leader may not have read the metadata of its predecessor's last uploads. */
   @ParameterizedTest
@@ -57,84 +64,87 @@ class RemoteTimeSearchesTest extends TieredPartitionInMemory {
 
   /** Each one holds a copy of a batch, and the memory to decompress it. */
   @Test
-  void aSearchWaitsForItsTurnToReadRecords(@TempDir Path directory) throws Exception {
-    Log log = fill(directory);
-    TieredPartition leader = lead(log, 1);
-    work(leader);
-    RemoteSegments segments = leader.log().loaded();
-    DecodingTurns decodings = new DecodingTurns(1);
-    CompletableFuture<Void> running = decodings.request("other");
-    ExecutorService thread = Executors.newSingleThreadExecutor();
-    RemoteTimeSearches searches =
-        new RemoteTimeSearches(
-            decodings, reader, indexes, thread, timer, () -> 60_000, BlockingWaits.BLOCKING);
-    try {
-      assertThatThrownBy(
-              searches
-                      .firstAtOrAfter("orders", () -> segments, 1, new OffsetRange(0, 1), 300)
-                      .toCompletableFuture()
-                  ::join)
-          .hasMessageContaining("timed out");
+  void aSearchWaitsForItsTurnToReadRecordsWithoutAThread(@TempDir Path directory) throws Exception {
+    RemoteTimeSearches searches = searchesIn(directory, Runnable::run, timer);
 
-      decodings.end("other", running);
-      assertThat(
-              searches
-                  .firstAtOrAfter("orders", () -> segments, 1, new OffsetRange(0, 1), 0)
-                  .toCompletableFuture()
-                  .join())
-          .isPresent();
-    } finally {
-      thread.shutdownNow();
-      log.abandon();
-    }
+    assertThatThrownBy(search(searches, "orders", 10)::join).hasMessageContaining("timed out");
+    CompletableFuture<Optional<TimestampAndOffset>> search = search(searches, "orders", 0);
+    assertThat(search).isNotDone();
+
+    decodings.forEach(Runnable::run);
+    assertThat(search.join()).isPresent();
   }
 
   @Test
   void aSearchReadsRecordsBeforeTheWaitingSearchesOfABusyPrefix(@TempDir Path directory)
       throws Exception {
-    Log log = fill(directory);
-    TieredPartition leader = lead(log, 1);
-    work(leader);
-    DecodingTurns decodings = new DecodingTurns(1);
-    CompletableFuture<Void> running = decodings.request("busy-1");
-    List<CompletableFuture<Void>> earlier =
-        List.of(decodings.request("busy-2"), decodings.request("busy-3"));
-    BlockingWaits whileOneTurnEnds =
-        new BlockingWaits() {
-          @Override
-          public <T> T get(CompletableFuture<T> future, Duration limit)
-              throws ExecutionException, TimeoutException, InterruptedException {
-            if (!future.isDone()) {
-              decodings.end("busy-1", running);
-            }
-            return BLOCKING.get(future, Duration.ZERO);
-          }
-        };
-    RemoteTimeSearches searches =
-        new RemoteTimeSearches(
-            decodings, reader, indexes, Runnable::run, timer, () -> 60_000, whileOneTurnEnds);
+    RemoteTimeSearches searches = searchesIn(directory, Runnable::run, timer);
+    var arrivesDuringATurn =
+        search(searches, "busy-1", 0).thenCompose(found -> search(searches, "orders", 0));
+    var earlier = List.of(search(searches, "busy-2", 0), search(searches, "busy-3", 0));
 
-    assertThat(
-            searches
-                .firstAtOrAfter("orders", leader.log()::loaded, 1, new OffsetRange(0, 1), 0)
-                .toCompletableFuture()
-                .join())
-        .isPresent();
-    assertThat(earlier.get(0)).isDone();
-    assertThat(earlier.get(1)).isNotDone();
-    log.abandon();
+    decodings.remove(0).run();
+    decodings.remove(0).run();
+
+    assertThat(arrivesDuringATurn).isCompleted();
+    assertThat(earlier).noneMatch(CompletableFuture::isDone);
   }
 
   @Test
-  void aWithdrawnTurnNeitherTakesNorFreesAPlace() {
-    DecodingTurns decodings = new DecodingTurns(1);
-    CompletableFuture<Void> running = decodings.request("a");
-    decodings.end("b", decodings.request("b"));
-    CompletableFuture<Void> next = decodings.request("c");
-    assertThat(next).isNotDone();
+  void aSearchTakesANewTurnForEachPart(@TempDir Path directory) throws Exception {
+    List<Runnable> threads = new ArrayList<>();
+    RemoteBatchCache cache = new RemoteBatchCache(1, clock);
+    reader = newReader(cache);
+    RemoteTimeSearches searches = searchesIn(directory, threads::add, timer);
+    var search = search(searches, "orders", 0);
+    threads.remove(0).run();
+    cache.free(
+        Objects.requireNonNull(cache.allocate("orders", 3 * RemoteBatchCache.PART_BYTES, null)));
 
-    decodings.end("a", running);
-    assertThat(next).isDone();
+    decodings.remove(0).run();
+    assertThat(search).isNotDone();
+
+    threads.remove(0).run();
+    decodings.remove(0).run();
+    assertThat(search.join()).isPresent();
+  }
+
+  @Test
+  void theTimeoutOfAClientIsCapped(@TempDir Path directory) throws Exception {
+    List<Long> limitsMs = new ArrayList<>();
+    ScheduledExecutorService recording =
+        new ScheduledThreadPoolExecutor(1) {
+          @Override
+          public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            limitsMs.add(unit.toMillis(delay));
+            return timer.schedule(() -> {}, 0, unit);
+          }
+        };
+    RemoteTimeSearches searches = searchesIn(directory, neverRun -> {}, recording);
+
+    for (int limitMs : List.of(0, 45_000, Integer.MAX_VALUE)) {
+      assertThat(search(searches, "orders", limitMs)).isNotDone();
+    }
+
+    assertThat(limitsMs).containsExactly(30_000L, 45_000L, 60_000L);
+  }
+
+  private RemoteTimeSearches searchesIn(
+      Path directory, Executor threads, ScheduledExecutorService timeouts) throws Exception {
+    Log log = fill(directory);
+    TieredPartition leader = lead(log, 1);
+    work(leader);
+    uploaded = leader.log().loaded();
+    log.abandon();
+    return new RemoteTimeSearches(
+        decodings::add, reader, indexes, threads, timeouts, () -> 30_000, BlockingWaits.BLOCKING);
+  }
+
+  private CompletableFuture<Optional<TimestampAndOffset>> search(
+      RemoteTimeSearches searches, String topic, int limitMs) {
+    return searches
+        .firstAtOrAfter(topic, () -> uploaded, 1, new OffsetRange(0, 1), limitMs)
+        .toCompletableFuture();
   }
 
   private static long offsetFor(Log log, long timestampMs) {

@@ -210,7 +210,7 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
       throws Exception {
     int between = 20;
     Log log = withDistantMarker(directory, between);
-    RemoteBatchCache cache = new RemoteBatchCache(1 << 20);
+    RemoteBatchCache cache = new RemoteBatchCache(1 << 20, clock);
     work(lead(log, 1, newReader(cache)));
     assertThat(log.applyRetention()).isEqualTo(between + 1);
     remote.delayIndexes(clock, 1_000);
@@ -314,7 +314,9 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
 
   private static void evictAll(RemoteBatchCache cache) throws Exception {
     List<ByteBuffer> taken = new ArrayList<>();
-    for (ByteBuffer one = cache.allocate(1, null); one != null; one = cache.allocate(1, null)) {
+    for (ByteBuffer one = cache.allocate("orders", 1, null);
+        one != null;
+        one = cache.allocate("orders", 1, null)) {
       taken.add(one);
     }
     taken.forEach(cache::free);

@@ -170,7 +170,7 @@ class TierLimitsTest {
         new StorageCalls(timer),
         indexes,
         new ObjectScans(remote.storage, new StorageCalls(timer), indexes, clock),
-        new RemoteBatchCache(1 << 20),
+        new RemoteBatchCache(1 << 20, clock),
         new Downloads(Runnable::run, () -> 10, timer, limit, 1, clock),
         new TierMetrics());
   }
@@ -198,7 +198,7 @@ class TierLimitsTest {
     RemoteReader reader = reader(remote, indexes);
     RemoteTimeSearches searches =
         new RemoteTimeSearches(
-            new DecodingTurns(1),
+            Runnable::run,
             reader,
             indexes,
             neverRun -> {},

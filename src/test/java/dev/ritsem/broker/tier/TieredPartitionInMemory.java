@@ -69,7 +69,7 @@ abstract class TieredPartitionInMemory {
   }
 
   private RemoteReader newReader() {
-    return newReader(new RemoteBatchCache(1 << 20));
+    return newReader(new RemoteBatchCache(1 << 20, clock));
   }
 
   final RemoteReader newReader(RemoteBatchCache cache) {
@@ -150,7 +150,7 @@ abstract class TieredPartitionInMemory {
             replica,
             reader,
             new RemoteTimeSearches(
-                new DecodingTurns(1),
+                Runnable::run,
                 reader,
                 indexes,
                 Runnable::run,

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -241,6 +242,12 @@ final class RemoteBatchCache {
             .filter(part -> part.position() == position)
             .findFirst()
             .orElse(null);
+  }
+
+  /** Whether a part has no readers, so that it can make room sooner or later. */
+  synchronized boolean hasIdlePart() {
+    return Stream.concat(finished.keySet().stream(), unfinished.keySet().stream())
+        .anyMatch(part -> !part.hasReaders());
   }
 
   /** Whether parts that no consumer has read to the end take half of the memory. */

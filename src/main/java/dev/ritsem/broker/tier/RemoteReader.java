@@ -301,8 +301,11 @@ final class RemoteReader {
       underWay.remove(wanted, download);
       download.complete(null);
     } catch (CacheFullException e) {
-      metrics.count(topic, Event.FETCH_ERRORS, 1);
-      report(topic, e);
+      // Waiting for the unread parts of other topics is normal in a busy cache.
+      if (!cache.hasIdlePart()) {
+        metrics.count(topic, Event.FETCH_ERRORS, 1);
+        report(topic, e);
+      }
       // Readers that come during the pause share it.
       Callbacks.onComplete(
           services.calls().pause(),

@@ -59,6 +59,7 @@ abstract class TieredPartitionInMemory {
   Settings settings = Settings.defaults();
   ObjectScans scans = new ObjectScans(remote.storage, calls, indexes, clock);
   RemoteScrubber scrubber = new RemoteScrubber(scans, Runnable::run, () -> settings, clock);
+  final TierMetrics readerMetrics = new TierMetrics();
   RemoteReader reader = newReader();
 
   /** From now on the leaders are on a node that has nothing in memory. */
@@ -87,7 +88,7 @@ abstract class TieredPartitionInMemory {
                 clock, () -> NodeSettings.of(Map.of()), TierSettings.FETCH_MAX_BYTES_PER_SECOND),
             1,
             clock),
-        new TierMetrics());
+        readerMetrics);
   }
 
   @AfterEach

@@ -5,22 +5,35 @@ import dev.ritsem.base.concurrent.FairExecutor;
 import java.util.concurrent.Executor;
 
 /**
- * Threads for tasks that may take long and cannot be interrupted. Users take turns, and each has
- * one thread at most, so that the others are served whatever its tasks cost. Thread-safe.
+ * Threads for tasks that may take long and cannot be interrupted. Users take turns, and one user
+ * never has all of several threads, so that the others are served whatever its tasks cost.
+ * Thread-safe.
  */
 public final class UserThreads {
   private final FairExecutor threads;
   private final Limiter<Object> running = new Limiter<>();
+  private final int ofUserMax;
 
+  /** Gives each user one thread at most, so that its tasks never overlap. */
   public UserThreads(Executor target, int count) {
-    this.threads = FairExecutor.inOrder(target, count);
+    this(target, count, 1);
   }
 
-  /** Runs the tasks of a user in their order. The caller must bound those that wait. */
+  private UserThreads(Executor target, int count, int ofUserMax) {
+    this.threads = FairExecutor.inOrder(target, count);
+    this.ofUserMax = ofUserMax;
+  }
+
+  /** Lets a user have all threads but one, and at least one. */
+  public static UserThreads allButOne(Executor target, int count) {
+    return new UserThreads(target, count, Math.max(1, count - 1));
+  }
+
+  /** Begins the tasks of a user in their order. The caller must bound those that wait. */
   public Executor of(Object user) {
     return task ->
         Callbacks.onSuccess(
-            running.acquireWhenFree(user, 1, Runnable::run),
+            running.acquireWhenFree(user, ofUserMax, Runnable::run),
             acquired -> threads.place(user).execute(() -> run(user, task)));
   }
 

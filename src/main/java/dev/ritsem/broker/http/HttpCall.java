@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ public final class HttpCall {
   private final byte[] body;
   private final BooleanSupplier isConnected;
   private final @Nullable UserLimit pending;
+  private final Executor workers;
 
   /**
    * @param values of the variables in the {@link HttpRoute}
@@ -36,7 +38,8 @@ public final class HttpCall {
       HttpHeaders headers,
       RequestAccess access,
       boolean session) {
-    this(values, parameters, headers, access, session, new byte[0], () -> true, null);
+    this(
+        values, parameters, headers, access, session, new byte[0], () -> true, null, Runnable::run);
   }
 
   private HttpCall(
@@ -47,7 +50,9 @@ public final class HttpCall {
       boolean session,
       byte[] body,
       BooleanSupplier isConnected,
-      @Nullable UserLimit pending) {
+      @Nullable UserLimit pending,
+      Executor workers) {
+    this.workers = workers;
     this.pending = pending;
     this.isConnected = isConnected;
     this.values = values;
@@ -61,17 +66,24 @@ public final class HttpCall {
   /** The same request with its body. */
   HttpCall with(byte[] received) {
     return new HttpCall(
-        values, parameters, headers, access, session, received, isConnected, pending);
+        values, parameters, headers, access, session, received, isConnected, pending, workers);
   }
 
   /** The same request, of a client whose connection is watched. */
   HttpCall watched(BooleanSupplier connection) {
-    return new HttpCall(values, parameters, headers, access, session, body, connection, pending);
+    return new HttpCall(
+        values, parameters, headers, access, session, body, connection, pending, workers);
   }
 
-  /** The same request, whose later work counts against a limit. */
-  HttpCall countedBy(UserLimit limit) {
-    return new HttpCall(values, parameters, headers, access, session, body, isConnected, limit);
+  /** The same request, whose later work counts against a limit and runs on its user's workers. */
+  HttpCall countedBy(UserLimit limit, Executor ofUser) {
+    return new HttpCall(
+        values, parameters, headers, access, session, body, isConnected, limit, ofUser);
+  }
+
+  /** The server's workers, in the turns of this request's user. */
+  Executor workers() {
+    return workers;
   }
 
   /** Does work for a stream, which counts as a pending request until it ends. */

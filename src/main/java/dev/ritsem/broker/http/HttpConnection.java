@@ -5,6 +5,7 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpReply.Document;
 import dev.ritsem.broker.security.access.RequestAccess;
 import io.netty.channel.ChannelHandlerContext;
@@ -81,7 +82,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       HttpUsers users,
       SiteCheck sites,
       OpenConnections connections,
-      FairExecutor workers,
+      UserThreads workers,
       UserLimit pending,
       SharedBudget<String> bodies,
       BodyTurns turns,
@@ -98,7 +99,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Closes the connection if the next step takes too long; null before the start. */
   private @Nullable ScheduledFuture<?> limit;
 
-  /** The last check of an unauthenticated client's password; null if there was none. */
+  /** The last check of a password; null if there was none. */
   private FairExecutor.@Nullable Place check;
 
   /** Whether a request is being answered. */
@@ -345,7 +346,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                             request.headers(),
                             permitted(path, access(visitor, user)),
                             parts.users().hasSession(visitor))
-                        .countedBy(parts.pending()),
+                        .countedBy(parts.pending(), parts.workers().of(owner)),
                 // Only authorizers take time.
                 parts.authorizer() == null || path.permission() == null
                     ? context.executor()
@@ -358,7 +359,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** The owner is known only after the login. */
   private Executor workers() {
-    return task -> parts.workers().place(owner).execute(task);
+    return task -> parts.workers().of(owner).execute(task);
   }
 
   private void endTurn() {

@@ -203,10 +203,13 @@ public final class HttpLogin implements AutoCloseable {
   }
 
   /**
-   * Whether this header was right before. Unauthenticated clients cannot have such a one checked.
+   * The user for whom this header was right before. Unauthenticated clients cannot have such a one
+   * checked.
    */
-  boolean remembers(String authorization, @Nullable SSLSession session, InetAddress client) {
-    return checked.find(Attempt.of(authorization, session, client)) != null;
+  Optional<KafkaPrincipal> remembered(
+      String authorization, @Nullable SSLSession session, InetAddress client) {
+    return Optional.ofNullable(checked.find(Attempt.of(authorization, session, client)))
+        .map(Checked::principal);
   }
 
   SSLEngine newEngine(InetSocketAddress client) {

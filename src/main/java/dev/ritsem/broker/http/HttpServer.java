@@ -5,6 +5,8 @@ import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.wire.transport.BindFaults;
@@ -60,15 +62,21 @@ public final class HttpServer {
   /** Nodes of one machine have successive ports. */
   private static final int PORTS_TRIED = 100;
 
-  /** Requests that wait for the check of a login that was right before. */
-  private static final int QUEUED_MAX = 512;
+  /** Threads that check the logins that were right before. */
+  private static final int RECHECKS = 2;
 
   /** Requests that are being answered, even if their clients have left. */
   private static final int PENDING_MAX = 1_024;
 
   private static final int PENDING_OF_USER_MAX = 256;
 
-  private static final int WORKERS = 2;
+  /** What a worker builds is not charged yet, so there is at most one per 128 MB of heap. */
+  private static final long WORKERS_MAX =
+      Math.min(8, OperationLimit.HTTP_RESPONSE.bytes() / (8 << 20));
+
+  /** One user can keep all processors busy, and a further worker is left for the others. */
+  static final int WORKERS =
+      (int) Math.max(2, Math.min(WORKERS_MAX, Runtime.getRuntime().availableProcessors() + 1));
 
   /** Smaller responses are not compressed. */
   private static final int COMPRESSED_BYTES_MIN = 1_024;
@@ -134,11 +142,11 @@ public final class HttpServer {
                 login,
                 new HttpSessions(random, clock),
                 new FairExecutor(IdleThreads.of("ritsem-http-login", 1), 1),
-                IdleThreads.of("ritsem-http-user", WORKERS, QUEUED_MAX, 0),
+                FairExecutor.inOrder(IdleThreads.of("ritsem-http-user", RECHECKS), RECHECKS),
                 failureDelayMs),
             new SiteCheck(known, sites.origins(), login.isOpen() && !login.encrypts()),
             connections,
-            FairExecutor.inOrder(workers),
+            UserThreads.allButOne(workers, WORKERS),
             new UserLimit("pending requests", PENDING_MAX, PENDING_OF_USER_MAX),
             memory.transients(),
             new BodyTurns(memory.limit() / PART_FOR_BODIES),

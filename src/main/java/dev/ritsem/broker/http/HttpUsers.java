@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param checks checks the passwords of unauthenticated clients, so that they do not keep the
  *     workers busy
+ * @param rechecks checks the passwords that were right before; users take turns
  * @param failureDelayMs before a wrong password is answered
  */
 record HttpUsers(
     HttpLogin login,
     HttpSessions sessions,
     FairExecutor checks,
-    Executor workers,
+    FairExecutor rechecks,
     int failureDelayMs) {
 
   /** Where pages begin and end a session, both with POST. */
@@ -38,15 +38,18 @@ record HttpUsers(
   private static final String PAGE = "Session realm=\"Ritsem\"";
 
   /**
-   * Where the passwords of a client are checked if it is an unauthenticated client.
+   * Where the password of a client is checked.
    *
-   * @return null if the client needs no such place
+   * @return null if the client has sent none
    */
   FairExecutor.@Nullable Place placeFor(HttpCredentials visitor) {
     String header = authorization(visitor);
-    return header == null || login.remembers(header, visitor.tls(), visitor.address())
+    return header == null
         ? null
-        : checks.place(ClientNetwork.of(visitor.address()));
+        : login
+            .remembered(header, visitor.tls(), visitor.address())
+            .map(user -> rechecks.place(user.toString()))
+            .orElseGet(() -> checks.place(ClientNetwork.of(visitor.address())));
   }
 
   /**
@@ -67,7 +70,7 @@ record HttpUsers(
                                 HttpException.UNAUTHORIZED,
                                 login.question(one.authorization() != null))),
             // Only the check of a password takes time.
-            place != null ? place : login.needsPassword() ? workers : Runnable::run);
+            place != null ? place : Runnable::run);
   }
 
   private void checkEncryption(HttpCredentials visitor) {

@@ -2,29 +2,20 @@ package dev.ritsem.broker.http;
 
 import dev.ritsem.base.limit.Limiter;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Lets each user have a few HTTP requests at the brokers at a time. One can hold all partitions of
  * a topic or all offsets of a group, and goes on after its client has left. The others wait, in
- * order; the HTTP server bounds their number. Thread-safe.
+ * order, and then begin on their user's workers; the HTTP server bounds their number. Thread-safe.
  */
 public final class UserTurns {
   private static final int READS_MAX = 2;
   private static final int CHANGES_MAX = 4;
 
-  private final Executor threads;
   private final Limiter<String> reads = new Limiter<>();
   private final Limiter<String> changes = new Limiter<>();
-
-  /**
-   * @param threads begin the work that had to wait
-   */
-  public UserTurns(Executor threads) {
-    this.threads = threads;
-  }
 
   /** Paths that need a permission on the cluster take no turns: they may wait long for others. */
   public <T> CompletionStage<T> run(
@@ -48,7 +39,7 @@ public final class UserTurns {
     boolean isRead = method == HttpMethod.GET;
     Limiter<String> running = isRead ? reads : changes;
     return running
-        .acquireWhenFree(call.owner(), isRead ? READS_MAX : CHANGES_MAX, threads)
+        .acquireWhenFree(call.owner(), isRead ? READS_MAX : CHANGES_MAX, call.workers())
         .thenCompose(acquired -> work.get())
         .whenComplete((done, failure) -> running.release(call.owner(), 1));
   }

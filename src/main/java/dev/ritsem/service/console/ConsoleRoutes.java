@@ -44,8 +44,7 @@ public final class ConsoleRoutes {
    * @param clusterId empty until the cluster has one
    * @param changes the recorded changes, the oldest first
    * @param schemas decode keys and values, for each user; null if nothing does
-   * @param background begins readings for which no response waits, and views that had to wait for
-   *     their turn
+   * @param background begins readings for which no response waits
    * @param periodically repeats the task that releases stale readings
    */
   public static List<HttpRoute> of(
@@ -66,9 +65,9 @@ public final class ConsoleRoutes {
     TopicViews topics = new TopicViews(readings);
     GroupViews groups = new GroupViews(readings);
     RecordStream.Searches searches = new RecordStream.Searches(memory);
-    UserTurns turns = new UserTurns(background);
+    UserTurns turns = new UserTurns();
     // A reading of the lag can take seconds, which must not delay the other views.
-    UserTurns lagTurns = new UserTurns(background);
+    UserTurns lagTurns = new UserTurns();
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
         HttpRoute.get("/{file*}", "Serves the console.").forEveryone().answer(ConsoleFiles::serve),

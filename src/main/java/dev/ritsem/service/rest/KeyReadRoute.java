@@ -24,8 +24,8 @@ import java.util.function.Supplier;
  *
  * @param pending limits the number of pages in memory
  * @param turns limits the number of pages of a user that are read or parsed
- * @param threads parse the leaders' responses, which is too slow for an event loop
- * @param decoders decode the records of pages
+ * @param threads begin the reads that had to wait
+ * @param decoders parse the leaders' responses, and decode their records
  */
 record KeyReadRoute(
     ServiceContext node,
@@ -57,7 +57,7 @@ record KeyReadRoute(
 
   private CompletionStage<HttpReply> answer(HttpCall call) {
     KeyRead read = request(call);
-    KeyReader reader = new KeyReader(PayerTag.on(leaders, call::owner), threads);
+    KeyReader reader = new KeyReader(PayerTag.on(leaders, call::owner), decoders.of(call.owner()));
     KeyPageReply reply =
         new KeyPageReply(read, isBinary(call) ? null : node.schemasOf(call.access()), node.clock());
     Supplier<CompletionStage<KeyPage>> page =

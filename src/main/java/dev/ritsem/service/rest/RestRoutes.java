@@ -53,10 +53,10 @@ final class RestRoutes {
     UserTopics topics = new UserTopics(node);
     UserMemory memory = new UserMemory(node.memory());
     UserQuotas quotas = new UserQuotas(node);
-    this.topicTurns = new UserTurns(threads);
+    this.topicTurns = new UserTurns();
     // A reading of the lag inflates batches, which is no quick step.
     Executor lagThreads = IdleThreads.of("ritsem-rest-lag", LAG_THREADS);
-    this.lagTurns = new UserTurns(lagThreads);
+    this.lagTurns = new UserTurns();
     this.cluster = new ClusterRoutes(node);
     this.lags = new LagRoutes(cluster, node.newMonitor(lagThreads));
     this.reader =
@@ -85,7 +85,7 @@ final class RestRoutes {
                 node.memory(),
                 node.clock(),
                 PatternThread.start(),
-                threads));
+                new UserThreads(threads, RestService.THREADS)));
     this.consume = new ConsumerRoutes(node, consumers, quotas);
     this.producers =
         new ProducerPool(

@@ -22,7 +22,7 @@ public final class RestService implements Service {
   /** Where the paths are at the console's address; Confluent's servers have them there, too. */
   private static final String PREFIX = "/kafka";
 
-  private static final int THREADS = 2;
+  static final int THREADS = 2;
   private static final int PORT_MAX = 65_535;
 
   private static final Setting<Integer> PORT =

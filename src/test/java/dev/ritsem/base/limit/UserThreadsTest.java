@@ -26,4 +26,17 @@ class UserThreadsTest {
     }
     assertThat(done).containsExactly("first", "other", "second");
   }
+
+  @Test
+  void aUserCanHaveAllThreadsButOne() {
+    Queue<Runnable> threads = new ArrayDeque<>();
+    UserThreads workers = UserThreads.allButOne(threads::add, 4);
+
+    for (int i = 0; i < 10; i++) {
+      workers.of("ada").execute(() -> {});
+    }
+    assertThat(threads).hasSize(3);
+    workers.of("bob").execute(() -> {});
+    assertThat(threads).hasSize(4);
+  }
 }

@@ -463,7 +463,7 @@ class ConsolePermissionsTest {
                         : EmptyHttpHeaders.INSTANCE,
                     access,
                     false)
-                .countedBy(pending))
+                .countedBy(pending, Runnable::run))
         .toCompletableFuture()
         .join();
   }

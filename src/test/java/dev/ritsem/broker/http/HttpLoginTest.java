@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.security.TestCertificate;
@@ -25,13 +26,16 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -111,6 +115,13 @@ class HttpLoginTest {
                     .answer(call -> HttpReply.json(call.access().request().principal().toString())),
                 HttpRoute.change(HttpMethod.POST, "/who", "The user.", 1_000)
                     .answer(call -> HttpReply.json(call.json())),
+                HttpRoute.get("/slow", "Holds its worker.")
+                    .answer(
+                        call -> {
+                          begun.countDown();
+                          await(end);
+                          return HttpReply.json("slow");
+                        }),
                 HttpRoute.get("/open", "").forEveryone().answer(call -> HttpReply.json("open"))),
             HttpLogin.of(
                 settings,
@@ -241,8 +252,8 @@ class HttpLoginTest {
       System.gc();
 
       assertThat(shown).isNotEmpty().allMatch(one -> one.refersTo(null));
-      assertThat(login.remembers(header, sessionWith("one", shown), address)).isTrue();
-      assertThat(login.remembers(header, sessionWith("other", shown), address)).isFalse();
+      assertThat(login.remembered(header, sessionWith("one", shown), address)).isPresent();
+      assertThat(login.remembered(header, sessionWith("other", shown), address)).isEmpty();
     }
   }
 
@@ -424,6 +435,61 @@ class HttpLoginTest {
 
     end.countDown();
     assertThat(checked.get(LIMIT_S, TimeUnit.SECONDS).statusCode()).isEqualTo(401);
+  }
+
+  @Test
+  void aUserLeavesAWorkerToTheOthers() throws Exception {
+    for (int i = 0; i < HttpServer.WORKERS; i++) {
+      var unused =
+          client.sendAsync(
+              request("/slow", "paula", "plain secret").build(),
+              HttpResponse.BodyHandlers.ofString());
+    }
+    assertThat(begun.await(LIMIT_S, TimeUnit.SECONDS)).isTrue();
+
+    assertThat(get("/who", "sam", "ß secret").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void usersWhoseLoginsAreRememberedTakeTurns() {
+    HttpLogin login =
+        HttpLogin.of(
+            NodeSettings.of(
+                Map.of(
+                    "listeners",
+                    "SASL_PLAINTEXT://localhost:0",
+                    "sasl.enabled.mechanisms",
+                    "SCRAM-SHA-256")),
+            (user, mechanism) -> credential,
+            clock);
+    Queue<Runnable> thread = new ArrayDeque<>();
+    HttpUsers users =
+        new HttpUsers(
+            login,
+            new HttpSessions(new SecureRandom(), clock),
+            new FairExecutor(Runnable::run, 1),
+            FairExecutor.inOrder(thread::add, 1),
+            0);
+    assertThat(logIn(users, "ada")).isCompleted();
+    assertThat(logIn(users, "bob")).isCompleted();
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(logIn(users, "ada")).isNotDone();
+    }
+    CompletionStage<?> other = logIn(users, "bob");
+    thread.remove().run();
+    thread.remove().run();
+
+    assertThat(other).isCompleted();
+    login.close();
+  }
+
+  private static CompletionStage<?> logIn(HttpUsers users, String user) {
+    String pair =
+        Base64.getEncoder().encodeToString((user + ":ß secret").getBytes(StandardCharsets.UTF_8));
+    HttpCredentials visitor =
+        new HttpCredentials(InetAddress.getLoopbackAddress(), "Basic " + pair, null, false, null);
+    return users.user(visitor, users.placeFor(visitor));
   }
 
   @Test

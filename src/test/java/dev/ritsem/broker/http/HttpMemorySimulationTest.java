@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.QuietLogs;
@@ -100,11 +101,11 @@ class HttpMemorySimulationTest {
                   login,
                   new HttpSessions(random, SystemClock.INSTANCE),
                   new FairExecutor(tasks::add, 1),
-                  tasks::add,
+                  FairExecutor.inOrder(tasks::add),
                   0),
               new SiteCheck(Set.of("localhost"), Set.of(), true),
               new OpenConnections(),
-              FairExecutor.inOrder(tasks::add),
+              UserThreads.allButOne(tasks::add, 8),
               pending,
               memory.transients(),
               bodies,
@@ -112,7 +113,7 @@ class HttpMemorySimulationTest {
     }
 
     private List<HttpRoute> routes() {
-      UserTurns turns = new UserTurns(tasks::add);
+      UserTurns turns = new UserTurns();
       return List.of(
           turns.of(
               HttpRoute.change(HttpMethod.POST, "/whole", "Works.", HEAVY_BYTES_MAX)

@@ -14,7 +14,7 @@ public final class LimitedCalls {
   public static HttpCall of(String user, Map<String, String> path, UserLimit pending) {
     RequestAccess access = new RequestAccess(new SomeRequest(user), null);
     return new HttpCall(path, Map.of(), EmptyHttpHeaders.INSTANCE, access, false)
-        .countedBy(pending);
+        .countedBy(pending, Runnable::run);
   }
 
   /** A call with a body. */

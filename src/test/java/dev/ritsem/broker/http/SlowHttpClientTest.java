@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.Seeds;
@@ -79,11 +80,11 @@ class SlowHttpClientTest {
                         login,
                         new HttpSessions(Seeds.random(1), SystemClock.INSTANCE),
                         new FairExecutor(Runnable::run, 1),
-                        Runnable::run,
+                        FairExecutor.inOrder(Runnable::run),
                         0),
                     new SiteCheck(Set.of("localhost"), Set.of(), true),
                     new OpenConnections(),
-                    FairExecutor.inOrder(Runnable::run),
+                    UserThreads.allButOne(Runnable::run, 8),
                     new UserLimit("requests", 1, 1),
                     memory,
                     new BodyTurns(1),

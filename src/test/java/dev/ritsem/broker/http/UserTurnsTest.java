@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class UserTurnsTest {
-  private final UserTurns turns = new UserTurns(Runnable::run);
+  private final UserTurns turns = new UserTurns();
   private final List<CompletableFuture<HttpReply>> begun = new ArrayList<>();
   private final HttpRoute read = slow(HttpRoute.get("/topics", "Lists topics."));
 
@@ -27,6 +27,22 @@ class UserTurnsTest {
     assertThat(begun).hasSize(2 + 4);
     assertThat(send(read, "bob", 1)).hasSize(1);
     assertThat(begun).hasSize(2 + 4 + 1);
+  }
+
+  @Test
+  void aRequestThatHadToWaitBeginsOnTheWorkersOfItsUser() {
+    List<Runnable> workers = new ArrayList<>();
+    assertThat(send(read, "ada", 2)).hasSize(2);
+    UserLimit pending = new UserLimit("requests", 1, 1);
+    var unused =
+        read.answer()
+            .apply(LimitedCalls.of("ada", Map.of(), pending).countedBy(pending, workers::add));
+
+    begun.get(0).completeExceptionally(HttpException.notFound("it"));
+
+    assertThat(begun).hasSize(2);
+    workers.get(0).run();
+    assertThat(begun).hasSize(3);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -46,7 +45,7 @@ public final class ConsoleActions {
           .toList();
 
   private final Parts parts;
-  private final UserTurns turns = new UserTurns(IdleThreads.of("ritsem-console-turns", 1));
+  private final UserTurns turns = new UserTurns();
   private final ListedActions listed = new ListedActions();
 
   /**

@@ -170,10 +170,10 @@ final class ConsumerRequests {
                   // The assignment can change until the read has its turn.
                   assigned ->
                       CompletableFuture.runAsync(
-                          () -> requireRead(assigned, user), parts.threads()),
+                          () -> requireRead(assigned, user), parts.threads().of(user.account())),
                   (int) Math.max(1, Math.min(BYTES_MAX, call.bytesMax())));
             },
-            parts.threads())
+            parts.threads().of(user.account()))
         .thenApply(records -> new Reply(OK, records.json()));
   }
 
@@ -217,6 +217,6 @@ final class ConsumerRequests {
                             topic ->
                                 user.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic))
                         .collect(Collectors.toSet()),
-                parts.threads());
+                parts.threads().of(user.account()));
   }
 }

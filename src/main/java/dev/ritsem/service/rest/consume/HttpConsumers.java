@@ -14,6 +14,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
@@ -26,7 +27,6 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -81,7 +81,7 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
       MemoryBudget memory,
       Clock clock,
       PatternThread patterns,
-      Executor threads) {}
+      UserThreads threads) {}
 
   private record Key(String group, String name) {
     static Key of(ConsumerCall call) {
@@ -154,7 +154,9 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     ActorRef<HttpConsumerActor.Command> actor =
         getContext()
             .spawnAnonymous(
-                HttpConsumerActor.create(new ConsumerRequests(consumer, parts), parts.threads()));
+                HttpConsumerActor.create(
+                    new ConsumerRequests(consumer, parts),
+                    parts.threads().of(create.user().account())));
     getContext().watch(actor);
     consumers.put(key, new Entry(key, owner, consumer, actor, claim(owner, CONSUMER_BYTES)));
     limit.add(owner.toString());

@@ -57,7 +57,7 @@ public final class LocalConsumers {
 
   private CompletionStage<Reply> askLater(ConsumerCall call, RequestAccess user) {
     return CompletableFuture.completedFuture(call)
-        .thenComposeAsync(one -> ask(one, user), parts.threads());
+        .thenComposeAsync(one -> ask(one, user), parts.threads().of(user.account()));
   }
 
   private CompletionStage<Reply> ask(ConsumerCall call, RequestAccess user) {

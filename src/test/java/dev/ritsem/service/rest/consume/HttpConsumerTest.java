@@ -62,7 +62,8 @@ class HttpConsumerTest {
   @SuppressWarnings("NullAway")
   private final ConsumerRequests requests =
       new ConsumerRequests(
-          consumer, new HttpConsumers.Parts(parts, memory, clock, null, Runnable::run));
+          consumer,
+          new HttpConsumers.Parts(parts, memory, clock, null, new UserThreads(Runnable::run, 2)));
 
   @AfterEach
   void stop() {

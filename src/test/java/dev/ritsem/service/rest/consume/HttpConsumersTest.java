@@ -9,6 +9,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
@@ -33,7 +34,7 @@ class HttpConsumersTest {
                   memory,
                   new ManualClock(0),
                   null,
-                  task -> threadsAreFree.thenRun(task))));
+                  new UserThreads(task -> threadsAreFree.thenRun(task), 2))));
 
   @AfterEach
   void stop() {

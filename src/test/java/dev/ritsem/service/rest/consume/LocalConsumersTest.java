@@ -3,21 +3,27 @@ package dev.ritsem.service.rest.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import dev.ritsem.testing.ManualClock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Requests that wait for a thread, and so never reach a consumer. */
 class LocalConsumersTest {
   private final MemoryBudget memory = new MemoryBudget(1_000_000);
+  private final List<Runnable> threads = new ArrayList<>();
 
   @SuppressWarnings("NullAway")
   private final LocalConsumers consumers =
       new LocalConsumers(
-          null, new HttpConsumers.Parts(null, memory, new ManualClock(0), null, task -> {}));
+          null,
+          new HttpConsumers.Parts(
+              null, memory, new ManualClock(0), null, new UserThreads(threads::add, 2)));
 
   private CompletableFuture<Reply> commit(String user, String body) {
     return consumers
@@ -25,6 +31,14 @@ class LocalConsumersTest {
             new ConsumerCall(ConsumerOperation.COMMIT, "group", "one", "", 0, body),
             new RequestAccess(new SomeRequest(user), null))
         .toCompletableFuture();
+  }
+
+  @Test
+  void aUserLeavesAThreadToTheOthers() {
+    assertThat(List.of(commit("ada", ""), commit("ada", ""))).noneMatch(CompletableFuture::isDone);
+    assertThat(threads).hasSize(1);
+    assertThat(commit("bob", "")).isNotDone();
+    assertThat(threads).hasSize(2);
   }
 
   @Test

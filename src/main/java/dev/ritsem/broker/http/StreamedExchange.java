@@ -9,7 +9,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class StreamedExchange {
   private final ChannelHandlerContext context;
   private final HttpResponder responder;
-  private final HttpReply.Dialogue dialogue;
   private final Executor workers;
   private final SharedBudget<String>.Claim memory;
+
+  /** Null after the end: it holds earlier parts, which are then no longer charged. */
+  private volatile HttpReply.@Nullable Dialogue dialogue;
 
   /** What is kept of the body. */
   private int heldBytes;
@@ -45,7 +49,7 @@ final class StreamedExchange {
 
   /** Receives the first part. */
   void begin() {
-    responder.beginParts(dialogue.type());
+    responder.beginParts(Objects.requireNonNull(dialogue).type());
     context.channel().config().setAutoRead(true);
   }
 
@@ -57,9 +61,18 @@ final class StreamedExchange {
     int bytes = part.bytes().remaining();
     memory.add(bytes);
     Callbacks.onComplete(
-        CompletableFuture.completedFuture(part).thenComposeAsync(dialogue.answer(), workers),
+        CompletableFuture.completedFuture(part).thenComposeAsync(this::answer, workers),
         (reply, failure) -> send(isLast, bytes, reply),
         context.executor());
+  }
+
+  /** On a worker. */
+  private CompletionStage<PartReply> answer(BodyPart part) {
+    HttpReply.Dialogue open = dialogue;
+    if (open == null) {
+      throw HttpException.disconnected();
+    }
+    return open.answer().apply(part);
   }
 
   private void send(boolean isLast, int bytes, @Nullable PartReply reply) {
@@ -89,6 +102,7 @@ final class StreamedExchange {
 
   /** The response has ended, or the client has left. */
   void end() {
+    dialogue = null;
     memory.release();
   }
 }

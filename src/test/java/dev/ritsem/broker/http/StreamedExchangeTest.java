@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -72,10 +73,44 @@ class StreamedExchangeTest {
     assertThat(reply).isNotDone();
   }
 
+  /** The dialogue holds the earlier parts of a record, which are no longer charged. */
+  @Test
+  void aPartThatWaitsForAWorkerKeepsNoDialogueOnceTheClientHasLeft() {
+    List<Runnable> waiting = new ArrayList<>();
+
+    WeakReference<?> record = leaveWhileWaiting(waiting::add);
+
+    System.gc();
+    assertThat(record.get()).isNull();
+    assertThat(waiting).hasSize(1);
+    waiting.get(0).run();
+  }
+
+  private static WeakReference<?> leaveWhileWaiting(Executor workers) {
+    PartReply held = new PartReply(ByteBuffer.allocate(0), 0, false);
+    StreamedExchange exchange =
+        exchange(
+            new EmbeddedChannel(new ChannelOutboundHandlerAdapter()).pipeline().lastContext(),
+            new SharedBudget<>(1_000_000),
+            part -> CompletableFuture.completedFuture(held),
+            workers);
+    exchange.receive(LastHttpContent.EMPTY_LAST_CONTENT);
+    exchange.end();
+    return new WeakReference<>(held);
+  }
+
   private static StreamedExchange exchange(
       ChannelHandlerContext context,
       SharedBudget<String> budget,
       Function<BodyPart, CompletionStage<PartReply>> answer) {
+    return exchange(context, budget, answer, Runnable::run);
+  }
+
+  private static StreamedExchange exchange(
+      ChannelHandlerContext context,
+      SharedBudget<String> budget,
+      Function<BodyPart, CompletionStage<PartReply>> answer,
+      Executor workers) {
     return new StreamedExchange(
         context,
         new HttpResponder(
@@ -84,7 +119,7 @@ class StreamedExchangeTest {
             Runnable::run,
             reusable -> {}),
         new HttpReply.Dialogue(HttpReply.JSON, answer),
-        Runnable::run,
+        workers,
         budget.claim("ada", 0, () -> {}));
   }
 }

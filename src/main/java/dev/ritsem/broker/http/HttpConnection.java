@@ -8,6 +8,7 @@ import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpReply.Document;
 import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.CodecException;
@@ -117,7 +118,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The memory of a response until the client has received it; null if there is none. */
   private SharedBudget<String>.@Nullable Claim response;
 
-  /** Whose memory that is: the user, or the address of a client without a login. */
+  /** Whose memory that is: the user, or the network of a client without a login. */
   private volatile String owner = "";
 
   /** Whether the request counts among the pending ones of that owner. */
@@ -234,7 +235,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       request.headers().remove(HttpHeaderNames.COOKIE);
     }
     HttpCredentials visitor = HttpCredentials.of(context.channel(), request);
-    owner = visitor.address().getHostAddress();
+    owner = ClientNetwork.of(visitor.address()).toString();
     try {
       check(request);
       if (parts.users().login().encrypts() && visitor.tls() == null) {

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,11 +37,14 @@ class SlowHttpClientTest {
 
   private final SharedBudget<String> memory = new SharedBudget<>(3 * RESPONSE_BYTES);
 
+  private InetAddress client = InetAddress.getLoopbackAddress();
+  private UserThreads workers = UserThreads.allButOne(Runnable::run, 8);
+
   private final EmbeddedChannel channel =
       new EmbeddedChannel() {
         @Override
         protected SocketAddress remoteAddress0() {
-          return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_000);
+          return new InetSocketAddress(client, 1_000);
         }
       };
 
@@ -84,7 +88,7 @@ class SlowHttpClientTest {
                         0),
                     new SiteCheck(Set.of("localhost"), Set.of(), true),
                     new OpenConnections(),
-                    UserThreads.allButOne(Runnable::run, 8),
+                    workers,
                     new UserLimit("requests", 1, 1),
                     memory,
                     new BodyTurns(1),
@@ -157,6 +161,22 @@ class SlowHttpClientTest {
     var unused = channel.close();
 
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void anonymousClientsOfOneIpv6NetworkShareTheirWorkers() throws Exception {
+    List<Runnable> threads = new ArrayList<>();
+    workers = UserThreads.allButOne(threads::add, 2);
+    workers.of("2001:db8:0:0:0:0:0:0").execute(() -> {});
+    client = InetAddress.getByName("2001:db8::7");
+    open();
+
+    send("GET /fault HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    channel.runPendingTasks();
+
+    assertThat(threads).hasSize(1);
+    threads.get(0).run();
+    assertThat(threads).hasSize(2);
   }
 
   @Test

@@ -305,7 +305,8 @@ final class AppendQueue {
     for (Item item : items) {
       bytes += item.write() == null ? 0 : (int) storedBytesMax(item.write());
     }
-    try (BatchBuilder builder = new BatchBuilder(codec, CompressionLevels.DEFAULTS, bytes)) {
+    try (BatchBuilder builder =
+        new BatchBuilder(codec, CompressionLevels.DEFAULTS, bytes, batchBytesMax)) {
       for (Item item : items) {
         PendingWrite write = item.write();
         if (write != null) {

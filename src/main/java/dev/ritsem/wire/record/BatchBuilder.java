@@ -1,5 +1,6 @@
 package dev.ritsem.wire.record;
 
+import dev.ritsem.base.ErrorCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -52,8 +53,16 @@ public final class BatchBuilder implements AutoCloseable {
    * @param initialBytes expected size of the batch
    */
   public BatchBuilder(Compression compression, CompressionLevels levels, int initialBytes) {
+    this(compression, levels, initialBytes, Integer.MAX_VALUE - Long.BYTES);
+  }
+
+  /**
+   * @param bytesMax the largest batch that {@link #build} returns; the buffer stops growing there
+   */
+  public BatchBuilder(
+      Compression compression, CompressionLevels levels, int initialBytes, int bytesMax) {
     this.compression = compression;
-    this.buffer = new BatchBuffer(initialBytes, Integer.MAX_VALUE - Long.BYTES);
+    this.buffer = new BatchBuffer(initialBytes, bytesMax);
     this.records = compression.compress(buffer, levels.of(compression));
   }
 
@@ -192,12 +201,16 @@ public final class BatchBuilder implements AutoCloseable {
    * Completes the batch, from position to limit, on the heap.
    *
    * @throws IllegalStateException if there is no record in it
+   * @throws BatchRejected if it exceeds the builder's limit
    */
   public ByteBuffer build() {
     if (count == 0) {
       throw new IllegalStateException("a batch needs at least one record");
     }
     close();
+    if (buffer.overflowed()) {
+      throw new BatchRejected(ErrorCode.MESSAGE_TOO_LARGE, "The record batch is too large.");
+    }
     int size = buffer.position();
     ByteBuffer batch = buffer.buffer().duplicate().flip();
     batch

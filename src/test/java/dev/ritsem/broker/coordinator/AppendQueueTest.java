@@ -9,7 +9,9 @@ import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.coordinator.AppendQueue.Batch;
 import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
+import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.broker.replication.role.VerificationGuard;
+import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.ArrayList;
@@ -27,6 +29,33 @@ class AppendQueueTest {
   private final Limiter<String> charged = new Limiter<>();
   private final AppendQueue queue = new AppendQueue(Compression.NONE, charged::acquire);
   private Batch last = new Batch(0, List.of(), null, ErrorCode.NONE);
+
+  @Test
+  void aCompressedBatchTakesNoMoreHeapThanTheLogAccepts() throws Exception {
+    byte[] value = new byte[8 << 20];
+
+    assertThat(Allocations.bytesOf(() -> compressed(value))).isLessThan(2 << 20);
+    assertThat(compressed(value)).isEqualTo(ErrorCode.NONE);
+    Seeds.random(1).nextBytes(value);
+    assertThat(Allocations.bytesOf(() -> compressed(value))).isLessThan(2 << 20);
+    assertThat(compressed(value)).isEqualTo(ErrorCode.RECORD_LIST_TOO_LARGE);
+  }
+
+  private static ErrorCode compressed(byte[] value) {
+    AppendQueue compressing = new AppendQueue(Compression.LZ4, (account, bytes) -> {});
+    List<PendingWrite.Entry> entries = List.of(new PendingWrite.Entry(new byte[1], value));
+    compressing.offer(
+        new PendingWrite(
+            "a",
+            "user",
+            1,
+            CoordinatorStateMachine.NO_PRODUCER,
+            (short) -1,
+            null,
+            entries,
+            ErrorCode.NONE));
+    return Objects.requireNonNull(compressing.next(100_000, 0)).error();
+  }
 
   @Test
   void appendsDuringABatchAreSentTogether() {

@@ -45,7 +45,7 @@ public final class ConsumerProtocol {
   /** The generation of a member that has not joined yet. */
   public static final int NO_GENERATION = -1;
 
-  /** Each takes twenty times its four bytes once it is read. More count as malformed. */
+  /** The most in one subscription or assignment. More count as malformed. */
   public static final int PARTITIONS_MAX = 100_000;
 
   private static final int FIRST_WITH_OWNED = 1;
@@ -71,7 +71,7 @@ public final class ConsumerProtocol {
   public record Subscription(
       int version,
       Set<String> topics,
-      Set<TopicPartition> owned,
+      EncodedPartitions owned,
       boolean hasGeneration,
       int generation,
       @Nullable String rackId) {}
@@ -125,7 +125,8 @@ public final class ConsumerProtocol {
         topics.add(text(in));
       }
       skipBytes(in);
-      Set<TopicPartition> owned = version >= FIRST_WITH_OWNED ? partitions(in) : Set.of();
+      EncodedPartitions owned =
+          version >= FIRST_WITH_OWNED ? EncodedPartitions.read(in) : EncodedPartitions.NONE;
       boolean hasGeneration = version >= FIRST_WITH_GENERATION;
       int generation = hasGeneration ? in.getInt() : NO_GENERATION;
       String rackId = version >= FIRST_WITH_RACK ? nullableText(in) : null;
@@ -140,14 +141,14 @@ public final class ConsumerProtocol {
    * Reads the partitions of an assignment; empty if the bytes are malformed. No bytes mean no
    * partitions.
    */
-  public static Optional<Set<TopicPartition>> assignment(Bytes bytes) {
+  public static Optional<EncodedPartitions> assignment(Bytes bytes) {
     if (bytes.length() == 0) {
-      return Optional.of(Set.of());
+      return Optional.of(EncodedPartitions.NONE);
     }
     ByteBuffer in = bytes.asBuffer();
     try {
       version(in);
-      return Optional.of(partitions(in));
+      return Optional.of(EncodedPartitions.read(in));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -161,7 +162,7 @@ public final class ConsumerProtocol {
     ByteBuffer in = assignment.asBuffer();
     try {
       version(in);
-      partitions(in);
+      EncodedPartitions.read(in);
       return in.getInt() > 0;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return false;
@@ -204,26 +205,8 @@ public final class ConsumerProtocol {
     return version;
   }
 
-  private static Set<TopicPartition> partitions(ByteBuffer in) {
-    Set<TopicPartition> partitions = new HashSet<>();
-    int entries = 0;
-    for (int topics = count(in); topics > 0; topics--) {
-      String topic = text(in);
-      int count = count(in);
-      entries += count;
-      // Each entry, even a repeated one, is compared with the names of others with its hash.
-      if (entries > PARTITIONS_MAX || topic.length() > TopicNames.LENGTH_MAX) {
-        throw new IllegalArgumentException("too many partitions, or too long a name");
-      }
-      for (int left = count; left > 0; left--) {
-        partitions.add(new TopicPartition(topic, in.getInt()));
-      }
-    }
-    return partitions;
-  }
-
   /** Reads the length of an array. Each element has at least one byte. */
-  private static int count(ByteBuffer in) {
+  static int count(ByteBuffer in) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining()) {
       throw new IllegalArgumentException("invalid count " + count);

@@ -1,11 +1,9 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
-import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol.Subscription;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -35,6 +33,9 @@ final class RevocationWait {
   /** Maximum time that an assignment is held: below the request timeout of impatient clients. */
   static final long WAIT_MS = 750;
 
+  /** A group with more owned and assigned partitions does not wait: comparing takes too long. */
+  private static final int COMPARED_PARTITIONS_MAX = 2 * ConsumerProtocol.PARTITIONS_MAX;
+
   private final ClassicState group;
 
   /** Ids of members that revoke nothing and whose assignment is held. */
@@ -56,18 +57,30 @@ final class RevocationWait {
     if (!group.isOfConsumers()) {
       return;
     }
+    int compared = 0;
     for (ClassicMember member : group.groupMembers().members()) {
-      Optional<Subscription> subscription =
-          ConsumerProtocol.subscription(member.metadata(group.protocolName()));
-      if (subscription.isPresent()) {
-        if (mustRevoke(subscription.get(), member)) {
-          revoking.add(member.memberId());
-          if (!member.isAwaitingSync()) {
-            missing.add(member.memberId());
-          }
-        } else if (subscription.get().owned().isEmpty() || subscription.get().hasGeneration()) {
-          held.add(member.memberId());
+      Subscription subscription =
+          ConsumerProtocol.subscription(member.metadata(group.protocolName())).orElse(null);
+      if (subscription == null) {
+        continue;
+      }
+      EncodedPartitions owned = subscription.owned();
+      EncodedPartitions assigned =
+          owned.isEmpty()
+              ? null
+              : ConsumerProtocol.assignment(group.assignmentOf(member.memberId())).orElse(null);
+      compared += assigned == null ? 0 : owned.count() + assigned.count();
+      if (compared > COMPARED_PARTITIONS_MAX) {
+        clear();
+        return;
+      }
+      if (assigned != null && !assigned.containsAll(owned)) {
+        revoking.add(member.memberId());
+        if (!member.isAwaitingSync()) {
+          missing.add(member.memberId());
         }
+      } else if (owned.isEmpty() || subscription.hasGeneration()) {
+        held.add(member.memberId());
       }
     }
     if (revoking.isEmpty()) {
@@ -80,11 +93,15 @@ final class RevocationWait {
   /** Ends the wait. */
   void end(StateMachineOutput<GroupEvent> output) {
     if (!revoking.isEmpty()) {
-      held.clear();
-      revoking.clear();
-      missing.clear();
+      clear();
       output.cancel(TIMER);
     }
+  }
+
+  private void clear() {
+    held.clear();
+    revoking.clear();
+    missing.clear();
   }
 
   /** Whether the member's assignment is held. */
@@ -113,14 +130,5 @@ final class RevocationWait {
    */
   boolean completes(ClassicMember member) {
     return missing.remove(member.memberId()) && missing.isEmpty();
-  }
-
-  private boolean mustRevoke(Subscription subscription, ClassicMember member) {
-    if (subscription.owned().isEmpty()) {
-      return false;
-    }
-    Optional<Set<TopicPartition>> assignment =
-        ConsumerProtocol.assignment(group.assignmentOf(member.memberId()));
-    return assignment.isPresent() && !assignment.get().containsAll(subscription.owned());
   }
 }

@@ -9,6 +9,7 @@ import dev.ritsem.broker.coordinator.CoordinatorEventFormat;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.classic.ClassicSide;
 import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol;
+import dev.ritsem.broker.coordinator.group.classic.EncodedPartitions;
 import dev.ritsem.broker.coordinator.group.classic.GroupMigration;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicMemberMetadata;
@@ -24,7 +25,6 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.record.FieldWriter;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -307,11 +307,13 @@ final class ProtocolChange {
     int partitions = 0;
     long bytes = 0;
     for (GroupMigration.Member member : members.members()) {
-      Arrival arrival = arrival(member, members.protocol());
-      partitions += arrival.assigned.values().stream().mapToInt(Set::size).sum();
+      EncodedPartitions assigned =
+          ConsumerProtocol.assignment(member.assignment()).orElseThrow(this::malformed);
+      partitions += assigned.count();
       if (partitions > ConsumerProtocol.PARTITIONS_MAX) {
         throw cannotUpgrade("its members have too many partitions");
       }
+      Arrival arrival = arrival(member, members.protocol(), assigned);
       bytes += recordBytes(member, arrival);
       if (bytes > UPGRADE_BYTES_MAX) {
         throw cannotUpgrade("the metadata of its members is too large");
@@ -337,15 +339,14 @@ final class ProtocolChange {
     return bytes;
   }
 
-  private Arrival arrival(GroupMigration.Member member, @Nullable String protocol) {
+  private Arrival arrival(
+      GroupMigration.Member member, @Nullable String protocol, EncodedPartitions assigned) {
     ConsumerProtocol.Subscription subscription =
         member.protocols().stream()
             .filter(supported -> protocol == null || supported.name().equals(protocol))
             .findFirst()
             .flatMap(supported -> ConsumerProtocol.subscription(supported.metadata()))
             .orElseThrow(this::malformed);
-    Set<TopicPartition> assigned =
-        ConsumerProtocol.assignment(member.assignment()).orElseThrow(this::malformed);
     if (ConsumerProtocol.hasUserData(member.assignment())) {
       throw cannotUpgrade(
           "an unsupported custom assignor is in use. Please refer to the documentation or "
@@ -441,12 +442,15 @@ final class ProtocolChange {
   }
 
   /** Partitions by topic id, without deleted topics. */
-  Map<TopicId, SortedSet<Integer>> byId(Collection<TopicPartition> partitions) {
+  Map<TopicId, SortedSet<Integer>> byId(EncodedPartitions partitions) {
     Map<TopicId, SortedSet<Integer>> identified = new HashMap<>();
-    for (TopicPartition partition : partitions) {
-      TopicImage topic = TopicsImage.of(core.image()).find(partition.topic());
+    for (EncodedPartitions.OfTopic named : partitions) {
+      TopicImage topic = TopicsImage.of(core.image()).find(named.name());
       if (topic != null) {
-        identified.computeIfAbsent(topic.id(), id -> new TreeSet<>()).add(partition.partition());
+        SortedSet<Integer> numbers = identified.computeIfAbsent(topic.id(), id -> new TreeSet<>());
+        while (named.numbers().hasRemaining()) {
+          numbers.add(named.numbers().get());
+        }
       }
     }
     return identified;

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.coordinator.group.classic.ConsumerProtocol.Subscription;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.broker.metadata.topic.TopicNames;
 import dev.ritsem.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -25,7 +27,7 @@ class ConsumerProtocolTest {
         ConsumerProtocol.subscription(Consumers.subscription(version, List.of(1, 2))).orElseThrow();
 
     assertThat(read.topics()).containsExactly(Consumers.TOPIC);
-    assertThat(read.owned())
+    assertThat(Set.copyOf(Consumers.listOf(read.owned())))
         .isEqualTo(
             version == 0
                 ? Set.of()
@@ -46,6 +48,14 @@ class ConsumerProtocolTest {
   }
 
   @Test
+  void readingASubscriptionBuildsNothingForItsPartitions() throws Exception {
+    Bytes owning = Consumers.subscription(3, IntStream.range(0, 50_000).boxed().toList());
+
+    assertThat(Allocations.bytesOf(() -> ConsumerProtocol.subscription(owning).orElseThrow()))
+        .isLessThan(10_000);
+  }
+
+  @Test
   void repeatedPartitionsCountTowardsTheLimit() {
     int count = ConsumerProtocol.PARTITIONS_MAX + 1;
     // Partition 0 of the topic with an empty name, over and over.
@@ -63,15 +73,44 @@ class ConsumerProtocolTest {
     assertThat(ConsumerProtocol.assignment(assignmentOf(longest + "t"))).isEmpty();
   }
 
+  @Test
+  void topicsMayBeRepeatedOrHaveNoPartitions() {
+    EncodedPartitions all = encoded("a21", "b", "c3", "a01", "d");
+
+    assertThat(Consumers.listOf(all)).hasToString("[a-2, a-1, c-3, a-0, a-1]");
+    assertThat(all.containsAll(encoded("c3", "x", "a0122"))).isTrue();
+    assertThat(all.containsAll(encoded("a3"))).isFalse();
+    assertThat(all.containsAll(encoded("b0"))).isFalse();
+  }
+
+  @Test
+  void aNegativePartitionIsMalformed() {
+    assertThat(ConsumerProtocol.assignment(Consumers.assignment(-1))).isEmpty();
+  }
+
+  /** Each text has a letter for the topic and a digit for each partition. */
+  private static EncodedPartitions encoded(String... topics) {
+    ByteBuffer out = ByteBuffer.allocate(200).putInt(topics.length);
+    for (String topic : topics) {
+      out.putShort((short) 1).put((byte) topic.charAt(0)).putInt(topic.length() - 1);
+      topic.chars().skip(1).forEach(digit -> out.putInt(digit - '0'));
+    }
+    return EncodedPartitions.read(out.flip());
+  }
+
+  private static Optional<Set<TopicPartition>> assigned(Bytes bytes) {
+    return ConsumerProtocol.assignment(bytes).map(Consumers::listOf).map(Set::copyOf);
+  }
+
   private static Bytes assignmentOf(String topic) {
     return ConsumerProtocol.writeAssignment(0, List.of(new TopicPartition(topic, 0)));
   }
 
   @Test
   void assignmentsAreReadAndNoBytesMeanAnEmptyOne() {
-    assertThat(ConsumerProtocol.assignment(Consumers.assignment(7)))
+    assertThat(assigned(Consumers.assignment(7)))
         .contains(Set.of(new TopicPartition(Consumers.TOPIC, 7)));
-    assertThat(ConsumerProtocol.assignment(Bytes.EMPTY)).contains(Set.of());
+    assertThat(assigned(Bytes.EMPTY)).contains(Set.of());
   }
 
   @Test
@@ -89,7 +128,7 @@ class ConsumerProtocolTest {
         Set.of(new TopicPartition("a", 3), new TopicPartition("a", 1), new TopicPartition("b", 0));
     Bytes written = ConsumerProtocol.writeAssignment(version, partitions);
     assertThat(Consumers.partitionsOf(written)).containsExactlyInAnyOrder("a-1", "a-3", "b-0");
-    assertThat(ConsumerProtocol.assignment(written)).contains(partitions);
+    assertThat(assigned(written)).contains(partitions);
     assertThat(ConsumerProtocol.hasUserData(written)).isFalse();
     assertThat(ConsumerProtocol.hasUserData(Consumers.assignmentWithUserData())).isTrue();
   }
@@ -113,8 +152,8 @@ class ConsumerProtocolTest {
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
           }
           Bytes damaged = Bytes.wrap(Arrays.copyOf(bytes, random.nextInt(bytes.length + 1)));
-          ConsumerProtocol.subscription(damaged);
-          ConsumerProtocol.assignment(damaged);
+          ConsumerProtocol.subscription(damaged).ifPresent(read -> Consumers.listOf(read.owned()));
+          ConsumerProtocol.assignment(damaged).ifPresent(Consumers::listOf);
           ConsumerProtocol.hasUserData(damaged);
         });
   }

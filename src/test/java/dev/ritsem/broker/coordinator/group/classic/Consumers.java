@@ -56,6 +56,17 @@ final class Consumers {
         .toList();
   }
 
+  /** What the coordinator reads, in the order of the bytes. */
+  static List<dev.ritsem.base.TopicPartition> listOf(EncodedPartitions encoded) {
+    List<dev.ritsem.base.TopicPartition> partitions = new ArrayList<>();
+    for (EncodedPartitions.OfTopic topic : encoded) {
+      while (topic.numbers().hasRemaining()) {
+        partitions.add(new dev.ritsem.base.TopicPartition(topic.name(), topic.numbers().get()));
+      }
+    }
+    return partitions;
+  }
+
   private static List<TopicPartition> partitions(List<Integer> numbers) {
     List<TopicPartition> partitions = new ArrayList<>();
     numbers.forEach(number -> partitions.add(new TopicPartition(TOPIC, number)));

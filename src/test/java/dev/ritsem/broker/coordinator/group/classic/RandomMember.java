@@ -213,7 +213,8 @@ final class RandomMember {
     Map<Integer, String> owners = new HashMap<>();
     for (JoinGroupResult.Member member : members) {
       kept.put(member.memberId(), new TreeSet<>());
-      ConsumerProtocol.subscription(member.metadata()).orElseThrow().owned().stream()
+      Consumers.listOf(ConsumerProtocol.subscription(member.metadata()).orElseThrow().owned())
+          .stream()
           .map(TopicPartition::partition)
           .forEach(partition -> owners.put(partition, member.memberId()));
     }
@@ -247,8 +248,7 @@ final class RandomMember {
       return null;
     }
     Set<Integer> given = new HashSet<>();
-    ConsumerProtocol.assignment(answer.response().assignment())
-        .orElseThrow()
+    Consumers.listOf(ConsumerProtocol.assignment(answer.response().assignment()).orElseThrow())
         .forEach(partition -> given.add(partition.partition()));
     mustJoin = !given.containsAll(owned);
     owned.clear();

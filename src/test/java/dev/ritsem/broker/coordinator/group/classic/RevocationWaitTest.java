@@ -8,8 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Cooperative rebalances (KIP-429) in which a partition moves from one member to another. */
@@ -199,6 +203,29 @@ class RevocationWaitTest {
     assertThat(newcomerSync.response().error()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     group.advanceMs(RevocationWait.WAIT_MS);
     assertThat(group.state()).isEqualTo("PreparingRebalance");
+  }
+
+  @Test
+  void aGroupWithVeryManyPartitionsDoesNotWait() {
+    assertThat(waitsWithOwnersOfHalfTheLimit(2)).isTrue();
+    assertThat(waitsWithOwnersOfHalfTheLimit(3)).isFalse();
+  }
+
+  /** Whether the leader, who owns nothing, waits for members that each revoke one partition. */
+  private static boolean waitsWithOwnersOfHalfTheLimit(int owners) {
+    GroupUnderTest group = new GroupUnderTest();
+    Integer[] owned =
+        IntStream.range(0, ConsumerProtocol.PARTITIONS_MAX / 2).boxed().toArray(Integer[]::new);
+    ClassicProtocol protocol = cooperative(3, owned);
+    var first = group.tell(join().with(cooperative(3)));
+    var others =
+        IntStream.range(0, owners).mapToObj(i -> group.tell(join().with(protocol))).toList();
+    group.advanceMs(1_000);
+    Bytes kept = assignment(Arrays.copyOf(owned, owned.length - 1));
+    Map<String, Bytes> assignments = new HashMap<>();
+    others.forEach(other -> assignments.put(other.response().memberId(), kept));
+    group.syncBytes(first.response().memberId(), 1, assignments);
+    return group.syncSkippingInterim(first.response().memberId(), 1).isOpen();
   }
 
   @Test

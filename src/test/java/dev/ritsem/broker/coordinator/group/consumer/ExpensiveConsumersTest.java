@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What members can make a consumer group hold and do. The timeouts catch quadratic work. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -222,13 +224,13 @@ class ExpensiveConsumersTest {
         .isEqualTo(epoch);
   }
 
-  @Test
-  void theLimitOfAnUpgradeCountsPartitions() {
+  @ParameterizedTest
+  @ValueSource(strings = {"wide", "unknown"})
+  void theLimitOfAnUpgradeCountsPartitions(String topic) {
     group.topic("wide", 1);
     Bytes many =
         ConsumerProtocol.writeAssignment(
-            0,
-            IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition("wide", i)).toList());
+            0, IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(topic, i)).toList());
     // Version 0, without topics and user data.
     List<ClassicProtocol> protocols =
         List.of(new ClassicProtocol("range", Bytes.wrap(new byte[10])));

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator;
 
+import dev.ritsem.wire.record.ValueTooLarge;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,13 +10,23 @@ import org.jspecify.annotations.Nullable;
  * @param <E> events: the records of the topic
  */
 public interface CoordinatorEventFormat<E> {
-  /** A larger record is never appended, so a format need not encode it. */
+  /** A larger record is never appended. */
   int RECORD_BYTES_MAX = 32 * 1024 * 1024;
 
   byte[] key(E event);
 
-  /** The record's value; null for a tombstone, which deletes the key. */
-  byte @Nullable [] value(E event);
+  /**
+   * The record's value; null for a tombstone, which deletes the key.
+   *
+   * @param bytesMax a larger value is not appended, so a format need not encode it
+   * @throws ValueTooLarge if the format stops at that limit
+   */
+  byte @Nullable [] value(E event, int bytesMax);
+
+  /** The value of a record that may have the largest size. */
+  default byte @Nullable [] value(E event) {
+    return value(event, RECORD_BYTES_MAX);
+  }
 
   /**
    * Reads a record. The buffers are valid only during the call.

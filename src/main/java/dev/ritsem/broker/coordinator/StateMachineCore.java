@@ -12,6 +12,7 @@ import dev.ritsem.broker.coordinator.CoordinatorTurns.Work;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.role.VerificationGuard;
+import dev.ritsem.wire.record.ValueTooLarge;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -594,14 +595,23 @@ final class StateMachineCore<
         throw new IllegalStateException("a single decision cannot append to two transactions");
       }
       if (!isTooLarge()) {
-        Entry entry = new Entry(format.key(event), format.value(event));
-        bytes += entry.sizeInBytes();
-        entries.add(entry);
+        encode(event);
       }
       if (isTooLarge()) {
         entries.clear();
       }
       machine.replay(event, ofProducer);
+    }
+
+    private void encode(E event) {
+      try {
+        Entry entry =
+            new Entry(format.key(event), format.value(event, (int) (writeBytesMax - bytes)));
+        bytes += entry.sizeInBytes();
+        entries.add(entry);
+      } catch (ValueTooLarge tooLarge) {
+        bytes = writeBytesMax + 1;
+      }
     }
 
     @Override

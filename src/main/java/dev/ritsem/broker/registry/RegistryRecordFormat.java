@@ -125,7 +125,7 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
   }
 
   @Override
-  public byte @Nullable [] value(RegistryEvent event) {
+  public byte @Nullable [] value(RegistryEvent event, int bytesMax) {
     if (event instanceof SchemaStored stored) {
       return bytes(schema(stored.schema()));
     }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,18 +20,45 @@ public final class FieldWriter {
 
   private static final int FIRST_CAPACITY = 64;
 
+  /** Beyond this size, {@link #encode} measures a message before it allocates a buffer. */
+  private static final int GROWN_BYTES_MAX = 64 * 1024;
+
   private byte[] bytes;
+
+  /** Exceeds {@link #heldBytesMax} once the message is only measured. */
   private int size;
+
   private final boolean flexible;
+  private final int heldBytesMax;
+  private final int bytesMax;
 
   public FieldWriter(boolean flexible) {
-    this(flexible, FIRST_CAPACITY);
+    this(flexible, FIRST_CAPACITY, Integer.MAX_VALUE, Integer.MAX_VALUE);
   }
 
-  /** For a message of known size, which is then never copied. */
-  public FieldWriter(boolean flexible, int capacity) {
+  private FieldWriter(boolean flexible, int capacity, int heldBytesMax, int bytesMax) {
     this.flexible = flexible;
-    this.bytes = new byte[capacity];
+    this.bytes = new byte[Math.min(capacity, heldBytesMax)];
+    this.heldBytesMax = heldBytesMax;
+    this.bytesMax = bytesMax;
+  }
+
+  /**
+   * Encodes a message whose size a client controls. A large one is measured first, so that it is in
+   * the heap once, or not at all if it is too large.
+   *
+   * @param fields writes the same fields at each call
+   * @throws ValueTooLarge if the message has more than {@code bytesMax} bytes
+   */
+  public static byte[] encode(boolean flexible, int bytesMax, Consumer<FieldWriter> fields) {
+    FieldWriter out =
+        new FieldWriter(flexible, FIRST_CAPACITY, Math.min(GROWN_BYTES_MAX, bytesMax), bytesMax);
+    fields.accept(out);
+    if (out.size > out.heldBytesMax) {
+      out = new FieldWriter(flexible, out.size, out.size, out.size);
+      fields.accept(out);
+    }
+    return out.toBytes();
   }
 
   /** The bytes of a text, without its length. */
@@ -44,8 +72,10 @@ public final class FieldWriter {
   }
 
   public FieldWriter int8(int value) {
-    room(Byte.BYTES);
-    bytes[size++] = (byte) value;
+    if (makeRoom(Byte.BYTES)) {
+      bytes[size] = (byte) value;
+    }
+    size++;
     return this;
   }
 
@@ -140,16 +170,26 @@ public final class FieldWriter {
   }
 
   private FieldWriter raw(byte[] content) {
-    room(content.length);
-    System.arraycopy(content, 0, bytes, size, content.length);
+    if (makeRoom(content.length)) {
+      System.arraycopy(content, 0, bytes, size, content.length);
+    }
     size += content.length;
     return this;
   }
 
-  private void room(int more) {
-    if (bytes.length - size < more) {
-      bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, size + more));
+  /** Returns false if the bytes are only counted. */
+  private boolean makeRoom(int more) {
+    if (more <= bytes.length - size) {
+      return true;
     }
+    if (more > bytesMax - size) {
+      throw new ValueTooLarge(bytesMax);
+    }
+    if (more > heldBytesMax - size) {
+      return false;
+    }
+    bytes = Arrays.copyOf(bytes, Math.min(heldBytesMax, Math.max(bytes.length * 2, size + more)));
+    return true;
   }
 
   /** The number in eight bytes, big-endian. */

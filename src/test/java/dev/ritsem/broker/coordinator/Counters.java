@@ -78,7 +78,7 @@ final class Counters {
         }
 
         @Override
-        public byte[] value(Added event) {
+        public byte[] value(Added event, int bytesMax) {
           return ByteBuffer.allocate(Long.BYTES).putLong(event.amount()).array();
         }
 

@@ -52,7 +52,7 @@ class PartitionLoaderTest {
     }
 
     @Override
-    public byte @Nullable [] value(Added event) {
+    public byte @Nullable [] value(Added event, int bytesMax) {
       return Counters.FORMAT.value(event);
     }
 
@@ -201,7 +201,7 @@ class PartitionLoaderTest {
           }
 
           @Override
-          public byte @Nullable [] value(GroupEvent event) {
+          public byte @Nullable [] value(GroupEvent event, int bytesMax) {
             return GroupTypes.RECORDS.value(event);
           }
 

@@ -49,6 +49,7 @@ public final class StateMachineDriver<
   private StateMachineCore<E, Q, M> core;
   private ClusterImage image = ClusterImage.EMPTY;
   private long batchBytesMax = Long.MAX_VALUE;
+  private long writeBytesMax = Long.MAX_VALUE;
   private boolean held;
   private boolean settling;
 
@@ -285,6 +286,11 @@ public final class StateMachineDriver<
     batchBytesMax = bytes;
   }
 
+  /** Sets the size beyond which a decision is taken back, as without compression. */
+  public void limitWrites(long bytes) {
+    writeBytesMax = bytes;
+  }
+
   public MemoryBudget memory() {
     return memory;
   }
@@ -302,6 +308,11 @@ public final class StateMachineDriver<
           @Override
           public void offer(PendingWrite write) {
             pending.add(write);
+          }
+
+          @Override
+          public long writeBytesMax() {
+            return writeBytesMax;
           }
 
           @Override

@@ -44,8 +44,13 @@ public final class ShareStateFormat implements CoordinatorEventFormat<ShareState
   }
 
   @Override
-  public byte @Nullable [] value(ShareStateEvent event) {
-    FieldWriter out = new FieldWriter(true).int16(VERSION);
+  public byte @Nullable [] value(ShareStateEvent event, int bytesMax) {
+    return event instanceof ShareStateRemoved
+        ? null
+        : FieldWriter.encode(true, bytesMax, out -> write(out.int16(VERSION), event));
+  }
+
+  private static void write(FieldWriter out, ShareStateEvent event) {
     if (event instanceof ShareSnapshot snapshot) {
       ShareState state = snapshot.state();
       out.int32(snapshot.snapshotEpoch())
@@ -54,16 +59,14 @@ public final class ShareStateFormat implements CoordinatorEventFormat<ShareState
           .int64(state.startOffset())
           .int64(snapshot.createTimestampMs())
           .int64(snapshot.writeTimestampMs());
-      return end(out, state.batches(), state.deliveryCompleteCount());
-    }
-    if (event instanceof ShareUpdate update) {
+      end(out, state.batches(), state.deliveryCompleteCount());
+    } else if (event instanceof ShareUpdate update) {
       out.int32(update.snapshotEpoch()).int32(update.leaderEpoch()).int64(update.startOffset());
-      return end(out, update.batches(), update.deliveryCompleteCount());
+      end(out, update.batches(), update.deliveryCompleteCount());
     }
-    return null;
   }
 
-  private static byte[] end(FieldWriter out, List<StateBatch> batches, int completeCount) {
+  private static void end(FieldWriter out, List<StateBatch> batches, int completeCount) {
     out.arrayLength(batches.size());
     for (StateBatch batch : batches) {
       out.int64(batch.firstOffset())
@@ -72,10 +75,11 @@ public final class ShareStateFormat implements CoordinatorEventFormat<ShareState
           .int16(batch.deliveryCount())
           .endOfStructure();
     }
-    return completeCount == ShareState.NO_COUNT
-        ? out.endOfStructure().toBytes()
-        : out.taggedField(COMPLETE_COUNT_TAG, new FieldWriter(true).int32(completeCount).toBytes())
-            .toBytes();
+    if (completeCount == ShareState.NO_COUNT) {
+      out.endOfStructure();
+    } else {
+      out.taggedField(COMPLETE_COUNT_TAG, new FieldWriter(true).int32(completeCount).toBytes());
+    }
   }
 
   @Override

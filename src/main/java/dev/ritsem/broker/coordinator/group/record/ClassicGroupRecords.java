@@ -1,6 +1,5 @@
 package dev.ritsem.broker.coordinator.group.record;
 
-import dev.ritsem.broker.coordinator.CoordinatorEventFormat;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
@@ -22,11 +21,6 @@ final class ClassicGroupRecords {
   private static final int FIRST_WITH_INSTANCE_ID = 3;
   private static final int FIRST_FLEXIBLE = 4;
 
-  /** The numbers and lengths of a group, and of each member. */
-  private static final long GROUP_FIXED_BYTES = 24;
-
-  private static final long MEMBER_FIXED_BYTES = 24;
-
   private ClassicGroupRecords() {}
 
   static byte[] key(ClassicGroupEvent event) {
@@ -36,16 +30,18 @@ final class ClassicGroupRecords {
         .toBytes();
   }
 
-  static byte[] value(ClassicGroupMetadata group) {
-    FieldWriter out =
-        new FieldWriter(false, valueSize(group))
-            .int16(WRITTEN_VERSION)
-            .string(group.protocolType())
-            .int32(group.generation())
-            .string(group.protocol())
-            .string(group.leader())
-            .int64(group.currentStateTimestampMs())
-            .arrayLength(group.members().size());
+  static byte[] value(ClassicGroupMetadata group, int bytesMax) {
+    return FieldWriter.encode(false, bytesMax, out -> write(out, group));
+  }
+
+  private static void write(FieldWriter out, ClassicGroupMetadata group) {
+    out.int16(WRITTEN_VERSION)
+        .string(group.protocolType())
+        .int32(group.generation())
+        .string(group.protocol())
+        .string(group.leader())
+        .int64(group.currentStateTimestampMs())
+        .arrayLength(group.members().size());
     for (Member member : group.members()) {
       out.string(member.memberId())
           .string(member.instanceId())
@@ -56,30 +52,6 @@ final class ClassicGroupRecords {
           .bytes(member.subscription().array())
           .bytes(member.assignment().array());
     }
-    return out.toBytes();
-  }
-
-  /** All members are in one record, which may be too large to be built in the heap. */
-  private static int valueSize(ClassicGroupMetadata group) {
-    long size =
-        GROUP_FIXED_BYTES
-            + FieldWriter.sizeOf(group.protocolType())
-            + FieldWriter.sizeOf(group.protocol())
-            + FieldWriter.sizeOf(group.leader());
-    for (Member member : group.members()) {
-      size +=
-          MEMBER_FIXED_BYTES
-              + FieldWriter.sizeOf(member.memberId())
-              + FieldWriter.sizeOf(member.instanceId())
-              + FieldWriter.sizeOf(member.clientId())
-              + FieldWriter.sizeOf(member.clientHost())
-              + member.subscription().length()
-              + member.assignment().length();
-    }
-    if (size > CoordinatorEventFormat.RECORD_BYTES_MAX) {
-      throw new IllegalStateException("a group of " + size + " bytes is too large for a record");
-    }
-    return (int) size;
   }
 
   static ClassicGroupEvent decode(FieldReader key, @Nullable ByteBuffer value) {

@@ -56,16 +56,18 @@ public final class GroupRecordFormat implements CoordinatorEventFormat<GroupEven
   }
 
   @Override
-  public byte @Nullable [] value(GroupEvent event) {
+  public byte @Nullable [] value(GroupEvent event, int bytesMax) {
     if (event instanceof OffsetEvent) {
       return event instanceof OffsetCommitted offset
           ? OffsetRecords.value(offset.committed())
           : null;
     }
     if (event instanceof ClassicGroupEvent) {
-      return event instanceof ClassicGroupMetadata group ? ClassicGroupRecords.value(group) : null;
+      return event instanceof ClassicGroupMetadata group
+          ? ClassicGroupRecords.value(group, bytesMax)
+          : null;
     }
-    return event instanceof RecordRemoved ? null : schema(event).value(event);
+    return event instanceof RecordRemoved ? null : schema(event).value(event, bytesMax);
   }
 
   @Override

@@ -49,10 +49,9 @@ public record RecordSchema<E extends GroupEvent>(
     return part == null ? key.toBytes() : key.string(part).toBytes();
   }
 
-  byte[] value(GroupEvent written) {
-    FieldWriter out = new FieldWriter(true).int16(VERSION);
-    write.accept(out, event.cast(written));
-    return out.toBytes();
+  byte[] value(GroupEvent written, int bytesMax) {
+    return FieldWriter.encode(
+        true, bytesMax, out -> write.accept(out.int16(VERSION), event.cast(written)));
   }
 
   GroupEvent decode(FieldReader key, @Nullable ByteBuffer value) {

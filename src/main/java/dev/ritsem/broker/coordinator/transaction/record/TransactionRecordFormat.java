@@ -51,27 +51,26 @@ public final class TransactionRecordFormat implements CoordinatorEventFormat<Tra
   }
 
   @Override
-  public byte @Nullable [] value(TransactionEvent event) {
-    return event instanceof TransactionChanged changed ? value(changed.metadata()) : null;
+  public byte @Nullable [] value(TransactionEvent event, int bytesMax) {
+    return event instanceof TransactionChanged changed
+        ? FieldWriter.encode(true, bytesMax, out -> write(changed.metadata(), out))
+        : null;
   }
 
-  private static byte[] value(TransactionMetadata metadata) {
-    FieldWriter out =
-        new FieldWriter(true)
-            .int16(NEWEST)
-            .int64(metadata.producerId())
-            .int16(metadata.producerEpoch())
-            .int32(metadata.timeoutMs())
-            .int8(metadata.state().number());
+  private static void write(TransactionMetadata metadata, FieldWriter out) {
+    out.int16(NEWEST)
+        .int64(metadata.producerId())
+        .int16(metadata.producerEpoch())
+        .int32(metadata.timeoutMs())
+        .int8(metadata.state().number());
     if (metadata.state() == TransactionState.EMPTY) {
       out.arrayLength(FieldWriter.NULL_LENGTH);
     } else {
       writePartitions(metadata.partitions(), out);
     }
-    return out.int64(metadata.lastUpdateMs())
+    out.int64(metadata.lastUpdateMs())
         .int64(metadata.startMs())
-        .taggedFields(taggedFields(metadata))
-        .toBytes();
+        .taggedFields(taggedFields(metadata));
   }
 
   private static void writePartitions(Set<TopicPartition> partitions, FieldWriter out) {

@@ -17,6 +17,7 @@ import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.wire.record.ValueTooLarge;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -123,8 +124,7 @@ class ClassicGroupMemoryTest {
     ClassicGroupMetadata metadata =
         new ClassicGroupMetadata("g", "x", 1, "p", "m", 0, Collections.nCopies(1_200, member));
 
-    assertThatThrownBy(() -> GroupTypes.RECORDS.value(metadata))
-        .isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> GroupTypes.RECORDS.value(metadata)).isInstanceOf(ValueTooLarge.class);
   }
 
   @Test

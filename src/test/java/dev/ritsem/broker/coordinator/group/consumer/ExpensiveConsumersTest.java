@@ -13,6 +13,7 @@ import dev.ritsem.broker.coordinator.group.classic.GroupMigration;
 import dev.ritsem.broker.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
@@ -248,6 +249,23 @@ class ExpensiveConsumersTest {
 
     assertThat(group.tell(Heartbeat.join("new", "wide")).refusal())
         .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+  }
+
+  @Test
+  void aSubscriptionThatIsTooLargeForTheLogIsNotEncoded() throws Exception {
+    group.log.limitWrites(1 << 20);
+    // Each invalid byte of a request becomes this character, which has three bytes.
+    List<String> names =
+        IntStream.range(0, 1_000).mapToObj(i -> i + "\uFFFD".repeat(8_900)).toList();
+    Heartbeat join = Heartbeat.join("m").subscribing(names, null);
+
+    long bytes =
+        Allocations.bytesOf(
+            () -> assertThat(group.tell(join).refusal()).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR));
+
+    assertThat(bytes).isLessThan(8 << 20);
+    assertThat(group.log.events()).isEmpty();
+    assertThat(group.join("m", "t").memberEpoch()).isPositive();
   }
 
   private void createTopics(int count) {

@@ -57,7 +57,8 @@ public interface ServiceContext {
   BrokerClient brokers();
 
   /**
-   * The brokers with the permissions of a user.
+   * The brokers with the permissions of a user. What follows on a response runs in that user's
+   * turn, and must not wait for another response.
    *
    * @param clientId by which the history names the user's changes
    */

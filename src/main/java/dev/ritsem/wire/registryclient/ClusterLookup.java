@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.concurrent.CompletionCause;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
@@ -27,11 +28,13 @@ record ClusterLookup(RemoteRegistry registry) implements SchemaLookup {
   private JsonNode get(String path, Map<String, String> values)
       throws IOException, InterruptedException {
     try {
-      return registry
-          .call("GET " + path, values, Map.of("deleted", "true"), NullNode.instance)
-          .toCompletableFuture()
-          .get();
-    } catch (ExecutionException e) {
+      // Parsed here, because the reply arrives on an event loop.
+      return RemoteRegistry.read(
+          registry
+              .send("GET " + path, values, Map.of("deleted", "true"), NullNode.instance)
+              .toCompletableFuture()
+              .get());
+    } catch (ExecutionException | RegistryException | UncheckedIOException e) {
       Throwable cause = CompletionCause.of(e);
       throw cause instanceof RegistryException fault && fault.status() == NOT_FOUND
           ? new FileNotFoundException("not found in the schema registry")

@@ -64,6 +64,12 @@ public final class RemoteRegistry {
    */
   public CompletionStage<JsonNode> call(
       String operation, Map<String, String> values, Map<String, String> parameters, JsonNode body) {
+    return send(operation, values, parameters, body).thenApply(RemoteRegistry::read);
+  }
+
+  /** The same for a caller that {@linkplain #read reads} the reply on a thread of its own. */
+  CompletionStage<RegistryReply> send(
+      String operation, Map<String, String> values, Map<String, String> parameters, JsonNode body) {
     ObjectNode call = JsonNodeFactory.instance.objectNode().put("operation", operation);
     values.forEach(call.putObject("values")::put);
     ObjectNode query = call.putObject("parameters");
@@ -85,7 +91,7 @@ public final class RemoteRegistry {
                 .setRequestData(ByteBuffer.wrap(json))
                 .setRequestPrincipal(null)
                 .setClientHostAddress(new byte[0]))
-        .thenApply(response -> read(RegistryReply.from((EnvelopeResponseData) response)));
+        .thenApply(response -> RegistryReply.from((EnvelopeResponseData) response));
   }
 
   /** Stops where the registry would refuse the call: escaping can make a text six times as long. */

@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -25,10 +27,10 @@ public final class Retries implements AutoCloseable {
   private final Clock clock;
   private final long timeoutMs;
   private final Backoff backoff;
-  private volatile boolean closed;
+  private final AtomicBoolean closed;
 
   /** The results of calls that wait for their next attempt. */
-  private final Map<Object, CompletableFuture<?>> paused = new ConcurrentHashMap<>();
+  private final Map<Object, CompletableFuture<?>> paused;
 
   /**
    * @param timers for the pauses
@@ -44,6 +46,17 @@ public final class Retries implements AutoCloseable {
     this.clock = clock;
     this.timeoutMs = timeoutMs;
     this.backoff = backoff;
+    this.closed = new AtomicBoolean();
+    this.paused = new ConcurrentHashMap<>();
+  }
+
+  private Retries(Retries shared, Executor executor) {
+    this.timers = (delayMs, task) -> shared.timers.afterMs(delayMs, () -> executor.execute(task));
+    this.clock = shared.clock;
+    this.timeoutMs = shared.timeoutMs;
+    this.backoff = shared.backoff;
+    this.closed = shared.closed;
+    this.paused = shared.paused;
   }
 
   /**
@@ -79,7 +92,7 @@ public final class Retries implements AutoCloseable {
           }
           Throwable cause = CompletionCause.of(failure);
           long pauseMs = pauseMs(number);
-          if (!isRetriable(cause) || closed) {
+          if (!isRetriable(cause) || closed.get()) {
             result.completeExceptionally(cause);
           } else if (passedMs(beganAt) + pauseMs > timeoutMs) {
             result.completeExceptionally(
@@ -129,7 +142,7 @@ public final class Retries implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(e);
     }
-    if (closed) {
+    if (closed.get()) {
       failPaused();
     }
   }
@@ -143,7 +156,12 @@ public final class Retries implements AutoCloseable {
   /** Ends all pauses; their calls fail. */
   @Override
   public void close() {
-    closed = true;
+    closed.set(true);
     failPaused();
+  }
+
+  /** The same retries, whose further attempts begin on an executor. Closing either closes both. */
+  public Retries resumingOn(Executor executor) {
+    return new Retries(this, executor);
   }
 }

@@ -1,11 +1,16 @@
 package dev.ritsem.wire.routing;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.Timers;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -40,6 +45,33 @@ class RetriesTest {
     assertThatThrownBy(() -> result.toCompletableFuture().get(10, TimeUnit.SECONDS))
         .hasCauseInstanceOf(TimeoutException.class)
         .hasMessageContaining("Emptying rides failed for 5000 ms; last error: no response");
+  }
+
+  @Test
+  void furtherAttemptsBeginOnTheExecutorAndEndWithTheOriginal() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    Queue<Runnable> due = new ArrayDeque<>();
+    Timers manual = (delayMs, task) -> due.add(task);
+    Retries retries =
+        new Retries(manual, new ManualClock(0), TIMEOUT_MS, new Backoff(1, 1, Seeds.random(1)));
+    AtomicLong attempts = new AtomicLong();
+    CompletionStage<Void> result =
+        retries
+            .resumingOn(turns::add)
+            .run(
+                "Emptying rides",
+                () -> {
+                  attempts.incrementAndGet();
+                  return CompletableFuture.failedStage(new DisconnectException("no response"));
+                });
+
+    due.remove().run();
+    assertThat(attempts).hasValue(1);
+    turns.remove().run();
+    assertThat(attempts).hasValue(2);
+
+    retries.close();
+    assertThat(result).isCompletedExceptionally();
   }
 
   /** Each look at it is a second later, and the wall clock is set back by an hour. */

@@ -20,9 +20,9 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param clientId by which the user's changes are recorded
  */
-public record UserBrokers(BrokerClient brokers, BrokerId self, EnvelopeUser user, String clientId)
+record UserBrokers(BrokerClient brokers, BrokerId self, EnvelopeUser user, String clientId)
     implements BrokerClient {
-  public UserBrokers(BrokerClient brokers, BrokerId self, RequestAccess user, String clientId) {
+  UserBrokers(BrokerClient brokers, BrokerId self, RequestAccess user, String clientId) {
     this(brokers, self, EnvelopeUser.of(user), clientId);
   }
 
@@ -47,8 +47,6 @@ public record UserBrokers(BrokerClient brokers, BrokerId self, EnvelopeUser user
               "The node did not respond to the %s request; see its log for the reason"
                   .formatted(api.name));
     }
-    // The response's memory is used again.
-    ByteBuffer copy = ByteBuffer.allocate(data.remaining()).put(data.duplicate()).flip();
-    return ResponseDecoder.decodeCheckingKeys(api, version, copy).body();
+    return ResponseDecoder.decodeCheckingKeys(api, version, data.slice()).body();
   }
 }

@@ -3,7 +3,7 @@
  * Kafka's Envelope request with the user, whose permissions the answering broker checks as if the
  * user had sent them itself.
  *
- * <p>Start reading at {@link dev.ritsem.broker.server.forwarding.UserBrokers}.
+ * <p>Start reading at {@link dev.ritsem.broker.server.forwarding.UserResponses}.
  */
 @NullMarked
 package dev.ritsem.broker.server.forwarding;

@@ -134,9 +134,12 @@ public final class ClusterReader {
         (api == ApiKeys.FETCH ? paying : brokers).send(broker, api, request, version);
   }
 
+  /** Also after a failure, which may be the last part of a large result. */
   private static BrokerClient respondingOn(Executor thread, BrokerClient brokers) {
     return (broker, api, request, version) ->
-        brokers.send(broker, api, request, version).thenApplyAsync(response -> response, thread);
+        brokers
+            .send(broker, api, request, version)
+            .whenCompleteAsync((response, failure) -> {}, thread);
   }
 
   /** For one look into a log. */

@@ -3,7 +3,7 @@ package dev.ritsem.node.internal.feature;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.broker.security.access.RequestAccess;
-import dev.ritsem.broker.server.forwarding.UserBrokers;
+import dev.ritsem.broker.server.forwarding.UserResponses;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.registryclient.SchemaSettings;
@@ -23,7 +23,8 @@ final class NodeSchemas {
    * The decoder of each reader: with the registry of the settings, else with that of the cluster,
    * which checks the reader's permissions.
    */
-  static Function<RequestAccess, SchemaDecoder> decoders(NodeContext node) {
+  static Function<RequestAccess, SchemaDecoder> decoders(
+      NodeContext node, UserResponses responses) {
     long cacheBytes = MemoryArea.SCHEMA_CACHE.bytes(node.settings());
     Optional<SchemaDecoder> other =
         SchemaDecoder.of(
@@ -40,7 +41,8 @@ final class NodeSchemas {
       SchemaDecoder own = all.forAccount(user.account());
       return user.isControlled()
           ? own.forReader(
-              new RemoteRegistry(new UserBrokers(brokers, self, user, "http"), self), node.clock())
+              new RemoteRegistry(responses.brokersOf(brokers, self, user, "http"), self),
+              node.clock())
           : own;
     };
   }

@@ -5,9 +5,11 @@ import akka.actor.typed.ActorSystem;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpRoute;
@@ -18,7 +20,7 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.delivery.DelayedDelivery;
-import dev.ritsem.broker.server.forwarding.UserBrokers;
+import dev.ritsem.broker.server.forwarding.UserResponses;
 import dev.ritsem.broker.server.handler.ConfigDescriptions;
 import dev.ritsem.broker.server.quota.ClientQuotas;
 import dev.ritsem.broker.server.quota.ConnectionQuota;
@@ -62,11 +64,13 @@ final class NodeServiceContext implements ServiceContext {
 
   private static final int RETRY_MS = 100;
   private static final int RETRY_MS_MAX = 1_000;
+  private static final int THREADS = 2;
 
   private final NodeContext node;
   private final HttpFeature http;
   private final NodeProbes probes;
   private final Retries retries;
+  private final UserResponses responses;
   private final Function<RequestAccess, SchemaDecoder> schemas;
   private final BrokerClient forwarding;
   private final CompletableFuture<Void> served = new CompletableFuture<>();
@@ -81,7 +85,11 @@ final class NodeServiceContext implements ServiceContext {
             node.clock(),
             OPERATION_MS_MAX,
             new Backoff(RETRY_MS, RETRY_MS_MAX, node.machine().sources().random()));
-    this.schemas = NodeSchemas.decoders(node);
+    this.responses =
+        new UserResponses(
+            new UserThreads(IdleThreads.of("ritsem-user-responses", THREADS), THREADS),
+            node.memory().transients());
+    this.schemas = NodeSchemas.decoders(node, responses);
     this.forwarding = node.cluster().brokers().withOwnConnections();
     node.shutdown().onEnd(retries::close);
   }
@@ -148,13 +156,15 @@ final class NodeServiceContext implements ServiceContext {
 
   @Override
   public BrokerClient brokersOf(BrokerClient connections, RequestAccess user, String clientId) {
-    return new UserBrokers(connections, nodeId(), user, clientId);
+    return responses.brokersOf(connections, nodeId(), user, clientId);
   }
 
   @Override
   public AdminConnection adminOf(RequestAccess user, String clientId) {
     return AdminConnection.over(
-        new ClusterClient(brokersOf(user, clientId), nodeId()), retries, REQUEST_MS_MAX);
+        new ClusterClient(brokersOf(user, clientId), nodeId()),
+        retries.resumingOn(responses.turnsOf(user.account())),
+        REQUEST_MS_MAX);
   }
 
   @Override
@@ -234,7 +244,8 @@ final class NodeServiceContext implements ServiceContext {
   @Override
   public <Q, R> CompletionStage<R> forward(
       BrokerId to, RitsemCall<Q, R> call, Q request, RequestAccess user) {
-    return forwarding
+    return responses
+        .inTurnsOf(user.account(), forwarding)
         .send(to, ApiKeys.ENVELOPE, EnvelopeUser.of(user).addTo(call.request(request)))
         .thenApply(response -> call.result((EnvelopeResponseData) response));
   }

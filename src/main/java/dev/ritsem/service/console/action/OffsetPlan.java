@@ -1,5 +1,6 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.limit.EqualHashes;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpRoute;
@@ -94,11 +95,16 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
         topic == null
             ? committed.stream().map(TopicPartition::topic).distinct().toList()
             : List.of(topic);
+    topics.forEach(new EqualHashes()::add);
     return topics.isEmpty()
         ? CompletableFuture.completedFuture(List.of())
-        : admin
-            .describeTopics(topics)
-            .thenApply(found -> found.stream().flatMap(one -> partitions(one).stream()).toList());
+        : admin.describeTopics(topics).thenApply(OffsetPlan::partitions);
+  }
+
+  private static List<TopicPartition> partitions(List<TopicDescription> topics) {
+    List<TopicPartition> all = topics.stream().flatMap(one -> partitions(one).stream()).toList();
+    all.forEach(new EqualHashes()::add);
+    return all;
   }
 
   private static List<TopicPartition> partitions(TopicDescription topic) {

@@ -68,8 +68,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final int PARAMETERS_MAX = 200;
 
-  /** What a long text holds while it is sent: one part, and what the others are made of. */
+  /** One part of a long text, while it is sent. */
   private static final int LONG_TEXT_BYTES = 1 << 20;
+
+  /**
+   * The rest of a long text counts with at most this part of the budget. So the largest text can be
+   * sent whatever one other user holds, and only two of that size are in memory at once.
+   */
+  private static final int LONG_TEXT_PART = 3;
 
   /**
    * What the connections of a server share.
@@ -495,7 +501,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (reply instanceof Document document) {
       send(context, responder, document);
     } else if (reply instanceof HttpReply.LongText text) {
-      response = parts.bodies().claim(owner, LONG_TEXT_BYTES, () -> close(context));
+      long held = Math.min(text.heldBytes(), parts.bodies().limit() / LONG_TEXT_PART);
+      response = parts.bodies().claim(owner, LONG_TEXT_BYTES + held, () -> close(context));
       responder.send(text);
     } else if (reply instanceof HttpReply.Dialogue parted) {
       dialogue =

@@ -63,8 +63,9 @@ public sealed interface HttpReply {
    * A long text, of which only one part at a time is in memory.
    *
    * @param parts each is requested when the client has received the one before
+   * @param heldBytes the size of what the parts are made of, which is kept until all are sent
    */
-  record LongText(String type, Iterator<String> parts) implements HttpReply {}
+  record LongText(String type, Iterator<String> parts, long heldBytes) implements HttpReply {}
 
   /**
    * Server-sent events.

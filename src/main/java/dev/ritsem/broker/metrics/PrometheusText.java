@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,15 @@ public final class PrometheusText {
   /** A part has at least these characters, unless it is the last one. */
   private static final int PART_CHARS = 256 * 1024;
 
+  /** A reference to a row, and a small object that may have been created for this text. */
+  private static final int ROW_BYTES = 40;
+
+  /** A {@link Series} with its function and its name. */
+  private static final int SERIES_BYTES = 150;
+
+  /** A family without the characters of its name and its header. */
+  private static final int FAMILY_BYTES = 250;
+
   /**
    * Whether a label with this name and value may be shown. Series with another one are left out.
    */
@@ -44,12 +54,17 @@ public final class PrometheusText {
   /** In the format, all series of a family stand together. */
   private final Map<String, List<Series>> families = new LinkedHashMap<>();
 
+  private long heldBytes;
+
   /**
    * Some lines of a family.
    *
    * @param header of the family
    */
   private record Series(String header, Consumer<StringBuilder> lines) {}
+
+  /** A single value with its labels. */
+  public record Sample(Kind kind, Map<String, String> labels, double value) {}
 
   /**
    * A text for a reader who may not see everything.
@@ -78,6 +93,7 @@ public final class PrometheusText {
   public <R> PrometheusText add(MetricTable<R> table) {
     Collection<? extends R> all = table.rows().all();
     List<R> rows = new ArrayList<>(all.size());
+    heldBytes += (long) ROW_BYTES * all.size();
     for (R row : all) {
       List<String> key = table.rows().key(row);
       if (!table.isTooLong(key) && isShown(table.keys(), key)) {
@@ -129,15 +145,25 @@ public final class PrometheusText {
    * Adds a single value.
    *
    * @param family the metric's name
-   * @param labels must not change: they are read when the line is written
+   * @param sample called when the line is written, so that the text keeps no labels in memory;
+   *     returns null if the value is gone
    */
-  public PrometheusText add(
-      String family, MetricsObserver.Kind kind, Map<String, String> labels, double value) {
-    if (!isShown(labels)) {
-      return this;
-    }
+  public PrometheusText add(String family, Kind kind, Supplier<@Nullable Sample> sample) {
     PrometheusName name = new PrometheusName(family, PrometheusName.typeOf(kind), "");
-    add(name, text -> write(text, name, PrometheusName.labels(labels), value));
+    add(
+        name,
+        text -> {
+          Sample now = sample.get();
+          if (now != null && isShown(now.labels())) {
+            write(text, name, PrometheusName.labels(now.labels()), now.value());
+          }
+        });
+    return this;
+  }
+
+  /** Counts memory that the rows of the tables refer to, and that nothing else keeps in use. */
+  public PrometheusText holding(long bytes) {
+    heldBytes += bytes;
     return this;
   }
 
@@ -150,6 +176,8 @@ public final class PrometheusText {
     List<Series> known = families.computeIfAbsent(family, missing -> new ArrayList<>());
     String header =
         known.isEmpty() ? "# TYPE " + family + ' ' + name.type() + '\n' : known.get(0).header();
+    heldBytes += SERIES_BYTES + name.family().length() + name.labels().length();
+    heldBytes += known.isEmpty() ? FAMILY_BYTES + header.length() : 0;
     known.add(new Series(header, lines));
   }
 
@@ -172,6 +200,11 @@ public final class PrometheusText {
       text.append(value);
     }
     text.append('\n');
+  }
+
+  /** An estimate of the memory that the text keeps in use until its last part is written. */
+  public long heldBytes() {
+    return heldBytes;
   }
 
   /**

@@ -93,7 +93,8 @@ class HttpServerTest {
                     call ->
                         new HttpReply.LongText(
                             "text/plain",
-                            IntStream.range(0, 3).mapToObj(HttpServerTest::part).iterator())),
+                            IntStream.range(0, 3).mapToObj(HttpServerTest::part).iterator(),
+                            0)),
             HttpRoute.get("/api/unknown", "Nothing.")
                 .answer(
                     call -> {

@@ -34,6 +34,7 @@ class SlowHttpClientTest {
   private static final int LIMIT_S = 100;
 
   private static final int RESPONSE_BYTES = 100;
+  private static final long HELD_BYTES = 10_000_000;
 
   private final SharedBudget<String> memory = new SharedBudget<>(3 * RESPONSE_BYTES);
 
@@ -74,7 +75,7 @@ class SlowHttpClientTest {
                                 .answer(
                                     call ->
                                         new HttpReply.LongText(
-                                            "text/plain", List.of("x").iterator())),
+                                            "text/plain", List.of("x").iterator(), HELD_BYTES)),
                             HttpRoute.get("/fault", "An error.")
                                 .answer(
                                     call -> {
@@ -187,6 +188,33 @@ class SlowHttpClientTest {
     channel.runPendingTasks();
 
     assertThat(channel.isOpen()).as("the budget is smaller than one part").isFalse();
+  }
+
+  @Test
+  void aLongTextIsChargedWithWhatItHolds() {
+    memory.limitTo(10 * HELD_BYTES);
+    leaveALongTextUnread();
+
+    assertThat(memory.used()).isGreaterThan(HELD_BYTES);
+  }
+
+  @Test
+  void aLongTextThatHoldsMoreThanTheBudgetIsSentWhateverAnotherUserClaims() {
+    memory.limitTo(HELD_BYTES - 1);
+    leaveALongTextUnread();
+    for (int i = 0; i < 100; i++) {
+      var unused = memory.claim("eve", HELD_BYTES / 50, () -> {});
+    }
+
+    assertThat(channel.isOpen()).isTrue();
+    assertThat(memory.byOwner().values()).allMatch(bytes -> bytes > HELD_BYTES / 3);
+  }
+
+  private void leaveALongTextUnread() {
+    channel.pipeline().addLast(new FullSocket());
+    open();
+    send("GET /long HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    channel.runPendingTasks();
   }
 
   @Test

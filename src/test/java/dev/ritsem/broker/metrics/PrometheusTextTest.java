@@ -149,7 +149,10 @@ class PrometheusTextTest {
     long before = threads.getCurrentThreadAllocatedBytes();
 
     for (int i = 0; i < 1_000; i++) {
-      text.add("f", MetricsObserver.Kind.GAUGE, labels, 1);
+      text.add(
+          "f",
+          MetricsObserver.Kind.GAUGE,
+          () -> new PrometheusText.Sample(MetricsObserver.Kind.GAUGE, labels, 1));
     }
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1_000 * 5_000);

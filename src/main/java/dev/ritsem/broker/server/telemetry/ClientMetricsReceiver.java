@@ -7,10 +7,12 @@ import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricsObserver.Kind;
 import dev.ritsem.broker.metrics.PrometheusText;
+import dev.ritsem.broker.metrics.PrometheusText.Sample;
 import dev.ritsem.wire.record.Compression;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -144,8 +146,8 @@ public final class ClientMetricsReceiver {
     /** Null once it is read or lost: a push may wait long, and must not keep lost memory. */
     private volatile @Nullable Request unread;
 
-    /** Empty until they are read. */
-    private volatile Map<Series, Double> values = Map.of();
+    /** By the name of their metric. Empty until they are read. */
+    private volatile Map<String, List<Sample>> samples = Map.of();
 
     Push(Request request) {
       this.unread = request;
@@ -169,12 +171,14 @@ public final class ClientMetricsReceiver {
       Request request = unread;
       unread = null;
       if (request != null) {
+        Map<Series, Double> values;
         try {
           values = valuesOf(request);
         } catch (WireException e) {
           claim.release();
           return e.error();
         }
+        samples = byName(values);
         long bytes = values.keySet().stream().mapToLong(Series::bytes).sum();
         claim.add(bytes - request.bytes().remaining());
         store(this);
@@ -214,6 +218,16 @@ public final class ClientMetricsReceiver {
           result.complete(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
         };
     return result.completeAsync(push::read, task -> worker.executeOrShed(owner, task, onShed));
+  }
+
+  private static Map<String, List<Sample>> byName(Map<Series, Double> values) {
+    Map<String, List<Sample>> samples = new TreeMap<>();
+    values.forEach(
+        (series, value) ->
+            samples
+                .computeIfAbsent(series.name(), name -> new ArrayList<>(1))
+                .add(new Sample(series.kind(), series.labels(), value)));
+    return samples;
   }
 
   private Map<Series, Double> valuesOf(Request request) {
@@ -362,9 +376,22 @@ public final class ClientMetricsReceiver {
     }
     PrometheusText text = new PrometheusText(shown);
     for (Push push : known) {
-      push.values.forEach(
-          (series, value) -> text.add(series.name(), series.kind(), series.labels(), value));
+      Uuid instance = push.instance;
+      push.samples.forEach(
+          (name, samples) -> {
+            for (int i = 0; i < samples.size(); i++) {
+              int index = i;
+              text.add(name, samples.get(i).kind(), () -> sample(instance, name, index));
+            }
+          });
     }
     return text;
+  }
+
+  /** Looks in the client's newest push: an unread text must not keep those that are not charged. */
+  private synchronized @Nullable Sample sample(Uuid instance, String name, int index) {
+    Push push = pushes.get(instance);
+    List<Sample> samples = push == null ? List.of() : push.samples.getOrDefault(name, List.of());
+    return index < samples.size() ? samples.get(index) : null;
   }
 }

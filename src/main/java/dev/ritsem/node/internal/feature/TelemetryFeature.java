@@ -2,15 +2,14 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
-import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.telemetry.ClientMetricsImage;
-import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.broker.server.handler.cluster.GetTelemetrySubscriptionsHandler;
 import dev.ritsem.broker.server.handler.cluster.PushTelemetryHandler;
 import dev.ritsem.broker.server.telemetry.ClientMetricsReceiver;
 import dev.ritsem.broker.server.telemetry.ClientMetricsSubscriptions;
+import dev.ritsem.node.internal.metrics.MetricsRoutes;
 import dev.ritsem.node.internal.metrics.VisibleLabels;
 import dev.ritsem.wire.protocol.WireIds;
 import java.util.List;
@@ -64,9 +63,7 @@ public final class TelemetryFeature implements Feature {
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .answer(
                 call ->
-                    new HttpReply.LongText(
-                        PrometheusText.CONTENT_TYPE,
-                        receiver.text(new VisibleLabels(call.access())).parts())));
+                    MetricsRoutes.reply(receiver.text(VisibleLabels.withoutCache(call.access())))));
   }
 
   private static Uuid newId(NodeContext node) {

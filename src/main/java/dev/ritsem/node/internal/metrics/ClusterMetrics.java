@@ -49,6 +49,15 @@ final class ClusterMetrics {
   /** Longer than the usual intervals between scrapes. */
   private static final long UNUSED_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
+  /** What a reading keeps of the lag in one partition. */
+  private static final long LAG_BYTES = 110;
+
+  /** The list in a {@link TopicLag}. */
+  private static final long LIST_BYTES = 80;
+
+  /** What a reading keeps of a group, a topic or a partition, without its texts. */
+  private static final long ENTRY_BYTES = 250;
+
   private final ClusterReader reader;
   private final Clock clock;
   private final MemberCounts members;
@@ -74,6 +83,7 @@ final class ClusterMetrics {
       List<TopicLag> topics = ClusterMetrics.topics(lags.groups());
       List<LagRow> rows = lagRows(state, topics);
       return new PrometheusText(shown)
+          .holding(bytes() + LIST_BYTES * topics.size())
           .add(brokers(state))
           .add(addresses(state))
           .add(ClusterMetrics.topics(state))
@@ -82,6 +92,19 @@ final class ClusterMetrics {
           .add(sums(topics))
           .add(groups(lags.groups(), members))
           .add(unknown(lags, withoutRows(topics, rows)));
+    }
+
+    private long bytes() {
+      long bytes = 0;
+      for (Topic topic : state.topics().values()) {
+        bytes += topic.name().length() + ENTRY_BYTES * (1L + topic.partitions().size());
+      }
+      for (GroupLag group : lags.groups()) {
+        long characters = group.group().length();
+        characters += group.unknown() == null ? 0 : group.unknown().length();
+        bytes += ENTRY_BYTES + Character.BYTES * characters + LAG_BYTES * group.partitions().size();
+      }
+      return bytes;
     }
   }
 

@@ -37,7 +37,8 @@ public final class MetricsRoutes {
                         .thenApply(read -> reply(read.text(new VisibleLabels(call.access()))))));
   }
 
-  private static HttpReply reply(PrometheusText text) {
-    return new HttpReply.LongText(PrometheusText.CONTENT_TYPE, text.parts());
+  /** The response with a text. */
+  public static HttpReply reply(PrometheusText text) {
+    return new HttpReply.LongText(PrometheusText.CONTENT_TYPE, text.parts(), text.heldBytes());
   }
 }

@@ -20,6 +20,11 @@ public final class VisibleLabels implements BiPredicate<String, String> {
     this.access = access;
   }
 
+  /** The same for values that clients choose freely, of which a response must not keep any. */
+  public static BiPredicate<String, String> withoutCache(RequestAccess access) {
+    return (label, value) -> new VisibleLabels(access).test(label, value);
+  }
+
   @Override
   public boolean test(String label, String value) {
     if (!access.isControlled()) {

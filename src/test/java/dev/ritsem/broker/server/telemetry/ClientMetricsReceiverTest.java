@@ -99,6 +99,19 @@ class ClientMetricsReceiverTest {
   }
 
   @Test
+  void anUnreadTextKeepsNoMetricsThatHaveLostTheirMemory() {
+    SharedBudget<String> memory = new SharedBudget<>(1_000_000);
+    var charging = new ClientMetricsReceiver(new ManualClock(0), 1_000, memory, Runnable::run);
+    push(charging, "alice", CompressionType.NONE, gauge("lost").toByteArray());
+    PrometheusText text = charging.text(PrometheusText.EVERYTHING);
+
+    memory.limitTo(0);
+
+    assertThat(text.toString()).isEmpty();
+    assertThat(text.heldBytes()).isPositive();
+  }
+
+  @Test
   void aPushWithoutSeriesIsCharged() {
     SharedBudget<String> memory = new SharedBudget<>(1_000_000);
     var charging = new ClientMetricsReceiver(new ManualClock(0), 1_000, memory, Runnable::run);

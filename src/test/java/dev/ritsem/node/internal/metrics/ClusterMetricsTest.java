@@ -12,11 +12,17 @@ import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
 import dev.ritsem.client.internal.diagnostics.GroupLags;
 import dev.ritsem.service.console.FaultyCluster;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.junit.jupiter.api.Test;
 
 class ClusterMetricsTest {
@@ -51,6 +57,38 @@ class ClusterMetricsTest {
 
     assertThat(text.lines().filter(line -> line.startsWith("kafka_consumergroup_unknown_lags")))
         .containsExactly("kafka_consumergroup_unknown_lags 3");
+  }
+
+  @Test
+  void aTextKnowsHowMuchOfItsReadingItHolds() {
+    List<PartitionLag> lags =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> new PartitionLag("wide", i, 1, 2L, 1L, 1L))
+            .toList();
+    GroupLag group = new GroupLag("g", "Empty", "classic", 1, 1L, 1L, 1L, lags, null, null);
+    ClusterState state =
+        new ClusterState("c", 1, new TreeMap<>(), new TreeMap<>(), List.of(), List.of());
+    GroupLags all = new GroupLags(Collections.nCopies(87, group), List.of());
+
+    PrometheusText text =
+        new ClusterMetrics.Reading(state, Map.of(), Map.of(), all, Map.of())
+            .text((label, value) -> false);
+
+    assertThat(text.heldBytes()).isBetween(9_000_000L, 12_000_000L);
+  }
+
+  @Test
+  void whatFollowsOnAFailureRunsOnTheThreadOfTheReader() {
+    Queue<Runnable> thread = new ArrayDeque<>();
+    BrokerClient down =
+        (broker, api, request, version) ->
+            CompletableFuture.failedFuture(new DisconnectException());
+
+    var settings = new ClusterReader(down, new BrokerId(1), thread::add).settings(1);
+
+    assertThat(settings).isNotDone();
+    thread.remove().run();
+    assertThat(settings).isCompletedExceptionally();
   }
 
   @Test

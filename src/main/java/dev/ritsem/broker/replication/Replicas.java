@@ -35,7 +35,7 @@ public interface Replicas {
 
   /**
    * The heap that past use has left, which idle replicas keep too: the counters of their topics and
-   * the index of their events in the journal.
+   * the journal's index, which includes deleted replicas until their entries are gone.
    */
   long historyBytes();
 

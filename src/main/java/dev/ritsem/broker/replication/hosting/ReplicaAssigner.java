@@ -63,6 +63,12 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   /** Replicas that start only then, because files of their name may belong to a newer topic. */
   private final Set<TopicIdPartition> postponed = new HashSet<>();
 
+  /**
+   * Whether an image that is newer than the files had topics. A later image without topics then
+   * means that they were deleted, not that the metadata are lost.
+   */
+  private boolean hasSeenTopics;
+
   /** Whether the journal may have entries of deleted topics. */
   private boolean hasDeletions = true;
 
@@ -101,6 +107,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   void follow(ClusterImage next) {
     image = next;
     isNewerThanFiles |= isCurrentRegistration();
+    hasSeenTopics |= isNewerThanFiles && parts.placement().isOf(image);
     changes.follow(image);
     if (isNewerThanFiles) {
       postponed.forEach(changes::repeat);
@@ -115,6 +122,10 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   boolean isNewerThanFiles() {
     return isNewerThanFiles;
+  }
+
+  boolean hasSetStraysAside() {
+    return straysSetAside;
   }
 
   /** Version of the image whose roles the replicas get; 0 before the first one. */
@@ -156,10 +167,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
    */
   boolean takeDeletions() {
     boolean isDue =
-        hasDeletions
-            && straysSetAside
-            && parts.placement().isOf(image)
-            && !parts.placement().isAnyOffline();
+        hasDeletions && straysSetAside && hasSeenTopics && !parts.placement().isAnyOffline();
     if (isDue) {
       hasDeletions = false;
       endedDeletions = 0;

@@ -33,6 +33,7 @@ import dev.ritsem.broker.replication.healing.ReplicaComparisons;
 import dev.ritsem.broker.replication.healing.RequestedVerifications;
 import dev.ritsem.broker.replication.healing.SelfHealing;
 import dev.ritsem.broker.replication.hosting.DirectoryProbes.Fault;
+import dev.ritsem.broker.replication.journal.LocalJournalSetup;
 import dev.ritsem.broker.replication.replica.IdleRoles;
 import dev.ritsem.broker.replication.replica.IdleState;
 import dev.ritsem.broker.replication.replica.LogOwner;
@@ -195,6 +196,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   private @Nullable CompletableFuture<Done> shutdown;
   private boolean closingDirectories;
+  private boolean isFirstDropDue = true;
 
   private ReplicaSupervisor(
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
@@ -381,8 +383,19 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         directoryChanges.continueInterrupted();
       }
     }
+    dropOnceAfterStart();
     settling.completeRequests();
     wakeNext();
+  }
+
+  /** A journal that was opened has indexed the entries of deleted topics again. */
+  private void dropOnceAfterStart() {
+    if (isFirstDropDue && shutdown == null && allOpened.isDone() && assigner.hasSetStraysAside()) {
+      isFirstDropDue = false;
+      if (LocalJournalSetup.indexBytesOf(getContext().getSystem()) > 0) {
+        dropDeletedTopics();
+      }
+    }
   }
 
   private void wakeNext() {

@@ -94,6 +94,10 @@ final class JournalCheckpoint {
     return path;
   }
 
+  int keyCount() {
+    return slots.size();
+  }
+
   boolean wasDamaged() {
     return damagedSlots > 0;
   }

@@ -34,12 +34,19 @@ final class JournalIndex {
   }
 
   private static final class Entries {
+    /** The segments share this instance, because a recovery decodes one for each entry. */
+    private final String persistenceId;
+
     private final EventLocations events = new EventLocations();
     private @Nullable Location deletion;
     private long deletedTo;
 
     /** At least {@code deletedTo} and the last event's number; never falls. */
     private long highestSequenceNr;
+
+    private Entries(String persistenceId) {
+      this.persistenceId = persistenceId;
+    }
   }
 
   int persistenceIdCount() {
@@ -70,7 +77,7 @@ final class JournalIndex {
    * Notes that an id has used the sequence numbers up to this one, even if their events are lost.
    */
   void reserve(String persistenceId, long sequenceNr) {
-    Entries known = entries.computeIfAbsent(persistenceId, id -> new Entries());
+    Entries known = entries.computeIfAbsent(persistenceId, Entries::new);
     known.highestSequenceNr = Math.max(known.highestSequenceNr, sequenceNr);
   }
 
@@ -81,7 +88,7 @@ final class JournalIndex {
   }
 
   void apply(JournalEntry entry, Location location) {
-    location.segment().persistenceIds().add(entry.persistenceId());
+    location.segment().persistenceIds().add(of(entry).persistenceId);
     if (entry instanceof JournalEntry.Event event) {
       apply(event, location);
     } else if (entry instanceof JournalEntry.Deletion deletion) {
@@ -139,7 +146,7 @@ final class JournalIndex {
   }
 
   private Entries of(JournalEntry entry) {
-    return entries.computeIfAbsent(entry.persistenceId(), id -> new Entries());
+    return entries.computeIfAbsent(entry.persistenceId(), Entries::new);
   }
 
   private static void forget(@Nullable Location location) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -29,6 +30,9 @@ final class JournalSegment extends JournalFile {
 
   /** The ids with an entry here, live or obsolete. Maintained by {@link JournalIndex}. */
   private final Set<String> persistenceIds = new HashSet<>();
+
+  /** How many of these ids were dropped, as of the last {@link #countDropped}. */
+  private long droppedCount;
 
   JournalSegment(Disk disk, Path directory, long baseOffset) throws IOException {
     super(disk, directory.resolve(String.format(Locale.ROOT, "%020d", baseOffset) + SUFFIX));
@@ -58,6 +62,14 @@ final class JournalSegment extends JournalFile {
 
   Set<String> persistenceIds() {
     return persistenceIds;
+  }
+
+  long droppedCount() {
+    return droppedCount;
+  }
+
+  void countDropped(Predicate<String> isDropped) {
+    droppedCount = persistenceIds.stream().filter(isDropped).count();
   }
 
   String name() {

@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A deletion is an entry too. When the journal has more obsolete than live bytes, {@link
  * #compact} copies the live entries of the segment with the most obsolete bytes to the end of the
  * log and deletes that segment. A crash in between changes nothing for readers. If all events of a
- * persistence id are deleted, one entry with its highest sequence number remains.
+ * persistence id are deleted, one entry with its highest sequence number remains. A {@linkplain
+ * #drop dropped} id takes heap until its last entry is gone, so many of them cause a compaction
+ * too.
  *
  * <p>Not thread-safe. A failed write leaves the store unchanged, and the next write overwrites its
  * bytes. After a failed force, or once files are found damaged or missing, the store {@linkplain
@@ -44,6 +46,18 @@ final class JournalStore implements AutoCloseable {
 
   /** Approximate size of the batches in which a compaction copies live records. */
   private static final int COPY_BATCH_BYTES = 64 * 1024;
+
+  /** How many dropped ids may remain. An id counts once for each segment that contains it. */
+  private static final int DROPPED_MAX = 10_000;
+
+  /** A large journal tolerates this many per segment, so no segment is copied for fewer. */
+  private static final int DROPPED_PER_SEGMENT_MAX = 256;
+
+  /** The heap for an id in the index and the checkpoint. A dropped one needs it after a start. */
+  private static final int ID_BYTES = 450;
+
+  /** The heap for an id in each segment that contains it. */
+  private static final int ID_IN_SEGMENT_BYTES = 50;
 
   private static final String CHECKPOINT_SUFFIX = "-checkpoint";
 
@@ -161,7 +175,15 @@ final class JournalStore implements AutoCloseable {
     return index.persistenceIdCount();
   }
 
+  /** The heap for the live events and for all ids, including the dropped ones that remain. */
   long indexBytes() {
+    long ids = Math.max(index.persistenceIdCount(), checkpoint.keyCount() - segments.size());
+    long idsInSegments = segments.stream().mapToLong(one -> one.persistenceIds().size()).sum();
+    return eventBytes() + (ids * ID_BYTES) + (idsInSegments * ID_IN_SEGMENT_BYTES);
+  }
+
+  /** The part of {@link #indexBytes} for the live events. */
+  long eventBytes() {
     return index.heapBytes();
   }
 
@@ -212,6 +234,7 @@ final class JournalStore implements AutoCloseable {
         forgetIfGone(id);
       }
     }
+    segments.forEach(segment -> segment.countDropped(id -> !index.contains(id)));
   }
 
   private void forgetIfGone(String id) {
@@ -307,17 +330,15 @@ final class JournalStore implements AutoCloseable {
   }
 
   /**
-   * Compacts one segment if the journal has more obsolete than live bytes.
+   * Compacts one segment if the journal has more obsolete than live bytes, or too many dropped ids.
    *
    * @return whether a segment was deleted
    */
   boolean compact() throws IOException {
-    long live = segments.stream().mapToLong(JournalSegment::liveBytes).sum();
-    if (sizeInBytes() - live <= Math.max(segmentBytes, live)) {
+    JournalSegment emptiest = nextToCompact();
+    if (emptiest == null) {
       return false;
     }
-    JournalSegment emptiest =
-        Collections.max(segments, Comparator.comparingLong(s -> s.sizeInBytes() - s.liveBytes()));
     if (emptiest == last()) {
       force();
       last().seal();
@@ -338,6 +359,18 @@ final class JournalStore implements AutoCloseable {
     checkpoint.remove(emptiest.name());
     emptiest.persistenceIds().forEach(this::forgetIfGone);
     return true;
+  }
+
+  private @Nullable JournalSegment nextToCompact() {
+    long live = segments.stream().mapToLong(JournalSegment::liveBytes).sum();
+    if (sizeInBytes() - live > Math.max(segmentBytes, live)) {
+      return Collections.max(
+          segments, Comparator.comparingLong(s -> s.sizeInBytes() - s.liveBytes()));
+    }
+    long dropped = segments.stream().mapToLong(JournalSegment::droppedCount).sum();
+    return dropped > Math.max(DROPPED_MAX, (long) DROPPED_PER_SEGMENT_MAX * segments.size())
+        ? Collections.max(segments, Comparator.comparingLong(JournalSegment::droppedCount))
+        : null;
   }
 
   @Override

@@ -56,7 +56,10 @@ public final class LocalJournalSetup extends Setup {
     return of(Adapter.toClassic(system)).repairs;
   }
 
-  /** The heap that the events take in the index of a system's journal, as of its last flush. */
+  /**
+   * The heap for the ids and events of a system's journal, as of its last flush; 0 until it is
+   * opened.
+   */
   public static long indexBytesOf(akka.actor.typed.ActorSystem<?> system) {
     return of(Adapter.toClassic(system)).indexBytes;
   }

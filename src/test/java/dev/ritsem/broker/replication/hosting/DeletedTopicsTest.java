@@ -1,6 +1,7 @@
 package dev.ritsem.broker.replication.hosting;
 
 import static dev.ritsem.broker.replication.hosting.ReplicationTestNode.SELF;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
@@ -40,18 +41,11 @@ class DeletedTopicsTest {
   @Test
   void theSnapshotsOfDeletedTopicsAreRemovedAlsoIfTheirReplicaWasMovedAway() {
     ClusterImage image =
-        Leaders.cluster(ReplicationTestNode.CLUSTER_ID, SELF)
+        cluster()
             .apply(created(HOSTED, "hosted"))
             .apply(created(MOVED, "moved"))
             .apply(created(STAYING, "staying"));
-    try (ReplicationTestNode node =
-        ReplicationTestNode.withSettings(
-            CHECKS_OFTEN,
-            image,
-            disk,
-            HOME,
-            List.of(HOME.resolve("data")),
-            new ManualClock(1_700_000_000_000L))) {
+    try (ReplicationTestNode node = start(CHECKS_OFTEN, image)) {
       node.awaitReady();
       int epoch = 1;
       for (; snapshots() < 3; epoch++) {
@@ -65,6 +59,70 @@ class DeletedTopicsTest {
       node.publish(new TopicDeleted(MOVED));
       Patience.await("only the existing topic has a snapshot", () -> snapshots() == 1);
     }
+  }
+
+  @Test
+  void theSnapshotsOfTheLastTopicAreRemovedToo() {
+    try (ReplicationTestNode node = start(CHECKS_OFTEN, cluster().apply(created(HOSTED, "a")))) {
+      awaitSnapshot(node);
+
+      node.publish(new TopicDeleted(HOSTED));
+      Patience.await("the snapshot is removed", () -> snapshots() == 0);
+    }
+  }
+
+  @Test
+  void aStartRemovesSnapshotsWithoutWaitingForTheRetentionCheck() {
+    ClusterImage image = leaveSnapshot().apply(new TopicDeleted(HOSTED));
+
+    try (ReplicationTestNode node =
+        start(Settings.defaults(), image.apply(created(STAYING, "staying")))) {
+      node.awaitReady();
+      Patience.await("the snapshot is removed", () -> snapshots() == 0);
+    }
+  }
+
+  @Test
+  void aStartWithoutTopicsKeepsTheSnapshotsBecauseTheMetadataMayBeLost() {
+    leaveSnapshot();
+
+    try (ReplicationTestNode node = start(Settings.defaults(), cluster())) {
+      node.awaitReady();
+      node.publish(created(STAYING, "staying"));
+      // Its recovery asks the snapshot store after any earlier request to remove snapshots.
+      node.leader("staying", 0);
+      assertThat(snapshots()).isOne();
+    }
+  }
+
+  private ClusterImage leaveSnapshot() {
+    try (ReplicationTestNode node =
+        start(Settings.defaults(), cluster().apply(created(HOSTED, "a")))) {
+      awaitSnapshot(node);
+      return node.image();
+    }
+  }
+
+  private void awaitSnapshot(ReplicationTestNode node) {
+    node.awaitReady();
+    for (int epoch = 1; snapshots() == 0; epoch++) {
+      node.publish(ledBy(SELF, epoch, HOSTED));
+      node.awaitPublished();
+    }
+  }
+
+  private static ClusterImage cluster() {
+    return Leaders.cluster(ReplicationTestNode.CLUSTER_ID, SELF);
+  }
+
+  private ReplicationTestNode start(Settings settings, ClusterImage image) {
+    return ReplicationTestNode.withSettings(
+        settings,
+        image,
+        disk,
+        HOME,
+        List.of(HOME.resolve("data")),
+        new ManualClock(1_700_000_000_000L));
   }
 
   /** A compacted replica is never idle, so it journals each role. */

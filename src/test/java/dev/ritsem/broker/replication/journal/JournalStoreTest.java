@@ -89,16 +89,16 @@ class JournalStoreTest {
       store.write(List.of(event("a", n)));
       store.write(List.of(event("b", n)));
     }
-    assertThat(store.indexBytes()).isEqualTo(400L * EventLocations.EVENT_BYTES);
+    assertThat(store.eventBytes()).isEqualTo(400L * EventLocations.EVENT_BYTES);
 
     store.deleteTo("a", 190);
     store.deleteTo("b", 180);
     assertThat(store.compact()).isTrue();
     reopen();
-    assertThat(store.indexBytes()).isEqualTo(30L * EventLocations.EVENT_BYTES);
+    assertThat(store.eventBytes()).isEqualTo(30L * EventLocations.EVENT_BYTES);
 
     store.drop("b"::equals);
-    assertThat(store.indexBytes()).isEqualTo(10L * EventLocations.EVENT_BYTES);
+    assertThat(store.eventBytes()).isEqualTo(10L * EventLocations.EVENT_BYTES);
   }
 
   @Test
@@ -136,6 +136,56 @@ class JournalStoreTest {
     reopen();
     assertThat(numbers("kept")).containsExactly(1L);
     assertThat(store.persistenceIdCount()).isLessThan(2 * SEGMENT_BYTES / EVENT_BYTES);
+  }
+
+  @Test
+  void droppedIdsDoNotAccumulateBesideMoreLiveBytes() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    Path directory = Path.of("/data/journal");
+    int segmentBytes = 256 * 1024;
+    Random random = Seeds.random(1);
+    JournalStore churned = open(disk, directory, segmentBytes);
+    int kept = 0;
+    for (int i = 0; i < 15_000; i++) {
+      if (i % 100 == 0) {
+        churned.write(List.of(new Event("kept", ++kept, ByteBuffer.allocate(16 * 1024))));
+        churned.deleteTo("kept", kept / 10);
+      }
+      churned.write(List.of(new Event("over-" + i, 1, ByteBuffer.allocate(1))));
+    }
+    churned.force();
+
+    churned.drop(id -> id.startsWith("over-"));
+    int compactions = 0;
+    while (churned.compact()) {
+      compactions++;
+    }
+    disk.crash(random);
+
+    try (JournalStore restarted = open(disk, directory, segmentBytes)) {
+      // The checkpoint may still have the ids of the last segment that was deleted.
+      assertThat(restarted.persistenceIdCount()).isLessThan(11_500);
+      assertThat(compactions).as("only as many as needed").isLessThan(7);
+      assertThat(restarted.read("kept", 0, kept, kept, Integer.MAX_VALUE))
+          .extracting(StoredEvent::sequenceNr)
+          .containsExactlyElementsOf(LongStream.rangeClosed(kept / 10 + 1, kept).boxed().toList());
+    }
+  }
+
+  @Test
+  void aDroppedIdIsChargedUntilItsLastEntryIsGone() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      store.write(List.of(event("over-" + i, 1)));
+    }
+    store.force();
+    assertThat(store.indexBytes()).isGreaterThan(100 * 500);
+
+    store.drop(id -> true);
+    assertThat(store.indexBytes()).isGreaterThanOrEqualTo(100 * 500);
+    while (store.compact()) {
+      store.force();
+    }
+    assertThat(store.indexBytes()).isLessThan(50 * 500);
   }
 
   @Test

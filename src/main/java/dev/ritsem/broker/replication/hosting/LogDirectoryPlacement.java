@@ -1,6 +1,7 @@
 package dev.ritsem.broker.replication.hosting;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.log.directory.PartitionDirectory;
@@ -13,7 +14,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,6 +161,15 @@ final class LogDirectoryPlacement {
   boolean isOf(ClusterImage image) {
     return TopicsImage.of(image).size() > 0
         && directories.stream().allMatch(one -> one.clusterId().equals(image.clusterId()));
+  }
+
+  /** The topic ids that the files name. */
+  Set<TopicId> foundTopics() {
+    return directories.stream()
+        .flatMap(directory -> directory.found().stream())
+        .flatMap(found -> found.topicId().stream())
+        .map(stored -> stored.id())
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Whether an image has a replica on this broker for all files. */

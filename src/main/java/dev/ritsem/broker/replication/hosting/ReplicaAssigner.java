@@ -3,6 +3,7 @@ package dev.ritsem.broker.replication.hosting;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.Callbacks;
@@ -56,6 +57,9 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   /** Partitions that the metadata do not have here were set aside. */
   private boolean straysSetAside;
+
+  /** The topics of logs that were not set aside, because the metadata may be lost. */
+  private Set<TopicId> sparedTopics = Set.of();
 
   /** Whether an image had the registration of this start, so that no file is newer than it. */
   private boolean isNewerThanFiles;
@@ -128,6 +132,11 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     return straysSetAside;
   }
 
+  /** Topics whose logs need their journal entries if the lost metadata are restored. */
+  Set<TopicId> sparedTopics() {
+    return sparedTopics;
+  }
+
   /** Version of the image whose roles the replicas get; 0 before the first one. */
   long version() {
     return image.version();
@@ -143,6 +152,9 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       return;
     }
     straysSetAside = true;
+    if (!parts.placement().isOf(image)) {
+      sparedTopics = parts.placement().foundTopics();
+    }
     Set<TopicIdPartition> known = new HashSet<>(replicas.ids());
     known.addAll(idle.ids());
     for (TopicIdPartition id : known) {

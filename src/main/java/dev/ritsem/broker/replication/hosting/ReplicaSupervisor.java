@@ -660,6 +660,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       // A topic that is deleted before the journal acts still has its replicas.
       TopicsImage assigned = topics();
       Set<TopicId> withLogs = new HashSet<>(replicas.deletingTopics());
+      withLogs.addAll(assigner.sparedTopics());
       parts.registry().all().forEach(replica -> withLogs.add(replica.id().topicId()));
       ReplicaEntity.dropDeletedTopics(
           getContext().getSystem(),

@@ -95,6 +95,25 @@ class DeletedTopicsTest {
     }
   }
 
+  @Test
+  void logsThatStayBecauseTheMetadataMayBeLostKeepTheirSnapshotsWhenTopicsAreCreated() {
+    leaveSnapshot();
+    List<Path> kept = snapshotFiles();
+
+    try (ReplicationTestNode node = start(CHECKS_OFTEN, cluster())) {
+      node.awaitReady();
+      node.publish(created(MOVED, "new"));
+      for (int epoch = 1; kept.containsAll(snapshotFiles()); epoch++) {
+        node.publish(ledBy(SELF, epoch, MOVED));
+        node.awaitPublished();
+      }
+
+      node.publish(new TopicDeleted(MOVED));
+      Patience.await("the new snapshot is removed", () -> kept.containsAll(snapshotFiles()));
+      assertThat(snapshotFiles()).isEqualTo(kept);
+    }
+  }
+
   private ClusterImage leaveSnapshot() {
     try (ReplicationTestNode node =
         start(Settings.defaults(), cluster().apply(created(HOSTED, "a")))) {
@@ -144,10 +163,14 @@ class DeletedTopicsTest {
   }
 
   private long snapshots() {
+    return snapshotFiles().size();
+  }
+
+  private List<Path> snapshotFiles() {
     return disk.files().stream()
         .filter(
             file ->
                 file.toString().endsWith(".snapshot") && file.startsWith(HOME.resolve("journal")))
-        .count();
+        .toList();
   }
 }

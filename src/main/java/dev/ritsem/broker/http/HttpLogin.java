@@ -204,7 +204,7 @@ public final class HttpLogin implements AutoCloseable {
 
   /**
    * The user for whom this header was right before. Unauthenticated clients cannot have such a one
-   * checked.
+   * checked. It may be wrong by now, so this permits nothing.
    */
   Optional<KafkaPrincipal> remembered(
       String authorization, @Nullable SSLSession session, InetAddress client) {

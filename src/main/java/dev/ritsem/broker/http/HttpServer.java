@@ -9,6 +9,7 @@ import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.LongRounds;
+import dev.ritsem.broker.server.SocketTurns;
 import dev.ritsem.wire.transport.BindFaults;
 import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.ClosingIoHandler;
@@ -19,6 +20,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
@@ -42,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.server.authorizer.Authorizer;
@@ -91,6 +94,9 @@ public final class HttpServer {
   private static final WriteBufferWaterMark EVENT_BYTES_MAX =
       new WriteBufferWaterMark(64 * 1024, 256 * 1024);
 
+  /** Of one round of the loop. New connections are accepted only once in each round. */
+  private static final long ACCOUNT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+
   private static final long KEY_CHECK_MS = 5_000;
   private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
 
@@ -103,6 +109,13 @@ public final class HttpServer {
   private volatile String place = "none: the HTTP server has not started";
 
   private final OpenConnections connections = new OpenConnections();
+
+  /** With Netty's 16 per round, a flood would fill the kernel's queue, which has no fair shares. */
+  private final MaxMessagesRecvByteBufAllocator accepts =
+      new ServerChannelRecvByteBufAllocator()
+          .maxMessagesPerRead(OpenConnections.ACCEPTED_PER_ROUND_MAX);
+
+  private final AtomicInteger ports = new AtomicInteger(1);
   private final MultiThreadIoEventLoopGroup loop;
   private final ThreadPoolExecutor workers;
 
@@ -126,7 +139,7 @@ public final class HttpServer {
     this.address = address;
     this.login = login;
     this.reads = new TimedReads(clock);
-    this.rounds = new LongRounds(clock);
+    this.rounds = new LongRounds(clock, ACCOUNT_NANOS_MAX);
     this.faults = new BoundedLog(log, clock);
     this.loop =
         new MultiThreadIoEventLoopGroup(
@@ -212,6 +225,7 @@ public final class HttpServer {
     if (!bound.isSuccess()) {
       throw new BindException(BindFaults.explain(address.host(), port, bound.cause()));
     }
+    accepts.maxMessagesPerRead(OpenConnections.ACCEPTED_PER_ROUND_MAX / ports.incrementAndGet());
     return urlOf((InetSocketAddress) bound.channel().localAddress());
   }
 
@@ -219,11 +233,7 @@ public final class HttpServer {
     return new ServerBootstrap()
         .group(loop)
         .channel(NioServerSocketChannel.class)
-        // A round of the loop may be long. With Netty's 16 per round, a flood would fill the
-        // kernel's queue, in which no address has a fair share.
-        .option(
-            ChannelOption.RECVBUF_ALLOCATOR,
-            new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(OpenConnections.MAX))
+        .option(ChannelOption.RECVBUF_ALLOCATOR, accepts)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, EVENT_BYTES_MAX)
         .childOption(ChannelOption.RECVBUF_ALLOCATOR, reads)
         .childHandler(
@@ -277,13 +287,21 @@ public final class HttpServer {
   private void accept(SocketChannel channel, HttpConnection.Parts served) {
     connections.add(channel);
     ChannelPipeline pipeline = channel.pipeline();
+    SocketTurns turns =
+        new SocketTurns(rounds, () -> Optional.of(OpenConnections.ownerOf(channel)));
     if (login.encrypts()) {
-      pipeline.addLast(new TlsOrRedirect(login, rounds, served.bodies(), faults));
+      pipeline.addLast(turns, new TlsOrRedirect(login, connections, served.bodies(), faults));
+    } else {
+      // The first read shows the credentials, and the request itself can still wait.
+      pipeline.addLast(turns.withFreeFirstRead());
     }
     HttpDecoding.addTo(pipeline);
     pipeline
         .addLast(new Compressor())
         .addLast(new FlowControlHandler())
+        .addLast(
+            new HttpTurns(
+                rounds, channel, request -> served.users().identify(channel, request, connections)))
         .addLast(new HttpConnection(served));
   }
 

@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.http.HttpReply.Document;
 import dev.ritsem.wire.transport.ClientNetwork;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,21 @@ record HttpUsers(
             .remembered(header, visitor.tls(), visitor.address())
             .map(user -> rechecks.place(user.toString()))
             .orElseGet(() -> checks.place(ClientNetwork.of(visitor.address())));
+  }
+
+  /** Protects the connection of a request with a password from floods, until that is checked. */
+  void identify(Channel channel, HttpRequest request, OpenConnections connections) {
+    if (OpenConnections.hasUser(channel) || !login.needsPassword()) {
+      return;
+    }
+    HttpCredentials visitor = HttpCredentials.of(channel, request);
+    String header = authorization(visitor);
+    if (header != null) {
+      login
+          .remembered(header, visitor.tls(), visitor.address())
+          .ifPresentOrElse(
+              user -> connections.isOf(channel, user), () -> connections.isLoggingIn(channel));
+    }
   }
 
   /**

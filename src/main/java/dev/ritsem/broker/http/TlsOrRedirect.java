@@ -1,20 +1,19 @@
 package dev.ritsem.broker.http;
 
 import dev.ritsem.base.limit.SharedBudget;
-import dev.ritsem.broker.server.LongRounds;
-import dev.ritsem.broker.server.TlsTurns;
 import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.HandshakeCharge;
 import dev.ritsem.wire.transport.KeyUpdateLimit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -29,14 +28,15 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
   private static final String HANDSHAKES = "(HTTPS handshakes)";
 
   private final HttpLogin login;
-  private final LongRounds rounds;
+  private final OpenConnections connections;
   private final SharedBudget<String> memory;
   private final BoundedLog log;
 
-  TlsOrRedirect(HttpLogin login, LongRounds rounds, SharedBudget<String> memory, BoundedLog log) {
+  TlsOrRedirect(
+      HttpLogin login, OpenConnections connections, SharedBudget<String> memory, BoundedLog log) {
     this.memory = memory;
     this.login = login;
-    this.rounds = rounds;
+    this.connections = connections;
     this.log = log;
   }
 
@@ -47,8 +47,10 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
       SslHandler tls = new SslHandler(login.newEngine(client));
       tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
       Channel channel = context.channel();
-      TlsTurns turns = new TlsTurns(rounds, () -> Optional.of(OpenConnections.ownerOf(channel)));
-      context.pipeline().addAfter(context.name(), "tls", tls).addBefore("tls", null, turns);
+      context
+          .pipeline()
+          .addAfter(context.name(), "tls", tls)
+          .addBefore("tls", null, new FirstAnswer());
       HandshakeCharge.addBefore(tls, context.pipeline(), () -> false, claimFor(channel)::add);
       KeyUpdateLimit.addAround(
           tls,
@@ -57,6 +59,18 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
               log.info("Closing the connection from %s on HTTPS: %s".formatted(client, reason)));
     }
     context.pipeline().remove(this);
+  }
+
+  /** Sees the answer to the hello. A flood of connections should not undo that work. */
+  private final class FirstAnswer extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
+      if (bytes instanceof ByteBuf answer && answer.isReadable()) {
+        connections.isLoggingIn(context.channel());
+        context.pipeline().remove(this);
+      }
+      var unused = context.write(bytes, promise);
+    }
   }
 
   private SharedBudget<String>.Claim claimFor(Channel channel) {

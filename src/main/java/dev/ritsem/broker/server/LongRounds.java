@@ -27,6 +27,7 @@ public final class LongRounds {
   private static final long ACCOUNT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Clock clock;
+  private final long accountNanosMax;
   private final SlowClients culprits;
   private final Map<ScheduledExecutorService, Round> rounds = new ConcurrentHashMap<>();
 
@@ -54,7 +55,7 @@ public final class LongRounds {
      *
      * @param address of the client, compared by {@code equals}
      */
-    FairExecutor.Place place(String account, Object address) {
+    public FairExecutor.Place place(String account, Object address) {
       return account.equals(BEFORE_LOGIN)
           ? addresses.place(address)
           : culprits.place(loop, account);
@@ -94,7 +95,7 @@ public final class LongRounds {
         // A scheduled task runs only after the loop has read its sockets.
         var unused = loop.schedule(this::end, 0, TimeUnit.NANOSECONDS);
       }
-      if (nanosByAccount.merge(account, now - sinceNanos, Long::sum) > ACCOUNT_NANOS_MAX) {
+      if (nanosByAccount.merge(account, now - sinceNanos, Long::sum) > accountNanosMax) {
         culprits.add(account, now);
       }
     }
@@ -106,6 +107,14 @@ public final class LongRounds {
   }
 
   public LongRounds(Clock clock) {
+    this(clock, ACCOUNT_NANOS_MAX);
+  }
+
+  /**
+   * @param accountNanosMax an account that takes more of one round is a culprit
+   */
+  public LongRounds(Clock clock, long accountNanosMax) {
+    this.accountNanosMax = accountNanosMax;
     this.clock = clock;
     this.culprits = new SlowClients(clock);
   }

@@ -200,8 +200,8 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   }
 
   /** Other nodes never wait once they are recognized. */
-  TlsTurns newTlsTurns() {
-    return new TlsTurns(
+  SocketTurns newSocketTurns() {
+    return new SocketTurns(
         parts.rounds(),
         () -> upgraded || turns.isOfNode() ? Optional.empty() : Optional.of(account));
   }

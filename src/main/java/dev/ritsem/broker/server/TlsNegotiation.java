@@ -79,7 +79,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
             task -> runHandshakeTask(task, tasks));
     context
         .pipeline()
-        .addFirst(tasks, connection.newTlsTurns(), tls)
+        .addFirst(tasks, connection.newSocketTurns(), tls)
         .addAfter(context.name(), null, new SliceChunks());
     tasks.afterEach(
         HandshakeCharge.addBefore(

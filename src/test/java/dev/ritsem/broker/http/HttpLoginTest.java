@@ -362,7 +362,7 @@ class HttpLoginTest {
     try (Socket user = trusting.getSocketFactory().createSocket("localhost", url.getPort())) {
       user.setSoTimeout((int) TimeUnit.SECONDS.toMillis(LIMIT_S));
       assertThat(exchange(user, request)).contains("User:paula");
-      for (int i = 0; i < 600; i++) {
+      for (int i = 0; i < 1_000; i++) {
         unauthenticated.add(new Socket("localhost", url.getPort()));
       }
       unauthenticated.get(0).setSoTimeout((int) TimeUnit.SECONDS.toMillis(LIMIT_S));

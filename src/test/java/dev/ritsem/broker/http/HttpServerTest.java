@@ -12,18 +12,14 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.node.internal.NodeSettings;
-import dev.ritsem.testing.Replaced;
-import io.netty.util.NetUtil;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -159,61 +155,6 @@ class HttpServerTest {
 
     assertThat(exchange(own, request)).startsWith("HTTP/1.1 500");
     assertThat(exchange(own, request)).endsWith("ok");
-  }
-
-  /** Otherwise a flood is served in full, while other clients wait behind it in the kernel. */
-  @Test
-  void waitingConnectionsDisplaceEachOtherBeforeTheyAreServed() throws Exception {
-    assumeTrue(NetUtil.SOMAXCONN >= 256, "the kernel must queue the connections");
-    CompletableFuture<Void> busy = new CompletableFuture<>();
-    CompletableFuture<Void> resumed = new CompletableFuture<>();
-    Clock stallingTheLoop =
-        Replaced.methods(
-            Clock.class,
-            SystemClock.INSTANCE,
-            Map.of(
-                "nanoTime",
-                all -> {
-                  if (Thread.currentThread().getName().startsWith("ritsem-http-")
-                      && busy.complete(null)) {
-                    resumed.join();
-                  }
-                  return System.nanoTime();
-                }));
-    HttpServer server =
-        create(
-            NodeSettings.of(Map.of("listeners", "PLAINTEXT://localhost:0")),
-            new HttpAddress("localhost", 0),
-            stallingTheLoop);
-    int own = URI.create(server.start().orElseThrow()).getPort();
-    List<Socket> flood = new ArrayList<>();
-    try {
-      for (int i = 0; i < 250; i++) {
-        flood.add(new Socket("localhost", own));
-        flood.get(i).setSoTimeout(LIMIT_MS);
-        // The event loop answers this itself.
-        flood.get(i).getOutputStream().write("not HTTP\r\n\r\n".getBytes(StandardCharsets.UTF_8));
-        busy.get(LIMIT_MS, TimeUnit.MILLISECONDS);
-      }
-      resumed.complete(null);
-
-      assertThat(flood.stream().filter(HttpServerTest::isAnswered).count()).isBetween(100L, 130L);
-    } finally {
-      resumed.complete(null);
-      for (Socket socket : flood) {
-        socket.close();
-      }
-    }
-  }
-
-  private static boolean isAnswered(Socket socket) {
-    try {
-      return socket.getInputStream().read() >= 0;
-    } catch (SocketException reset) {
-      return false;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   @Test
@@ -573,7 +514,7 @@ class HttpServerTest {
     int own = start(new HttpAddress("localhost", 0), HttpRoute.get("/", "").answer(call -> OK));
     List<Socket> open = new ArrayList<>();
     try {
-      for (int i = 0; i < 300; i++) {
+      for (int i = 0; i < 700; i++) {
         open.add(new Socket("localhost", own));
       }
       assertThat(exchange(own, "GET / HTTP/1.1\r\nHost: localhost\r\n")).endsWith("ok");

@@ -6,6 +6,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.broker.server.LongRounds;
+import dev.ritsem.broker.server.SocketTurns;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.transport.BoundedLog;
@@ -23,6 +24,7 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +39,26 @@ class TlsOrRedirectTest {
   private final ManualClock clock = new ManualClock(0);
   private final LongRounds rounds = new LongRounds(clock);
   private final SharedBudget<String> memory = new SharedBudget<>(1 << 20);
+  private final OpenConnections connections = new OpenConnections();
+
+  @Test
+  void anAnsweredHelloSurvivesAFloodFromItsAddress(@TempDir Path directory) throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+    connections.add(server);
+    SSLEngine engine = certificate.trusted().createSSLEngine();
+    engine.setUseClientMode(true);
+    EmbeddedChannel client = new EmbeddedChannel(new SslHandler(engine));
+    deliver(client, server);
+
+    for (int i = 0; i < 1_000; i++) {
+      OpenConnectionsTest.connect(connections, "127.0.0.1");
+    }
+
+    assertThat(server.isOpen()).isTrue();
+    client.finishAndReleaseAll();
+    server.finishAndReleaseAll();
+  }
 
   @Test
   void aHugeHelloIsChargedUntilTheConnectionEnds(@TempDir Path directory) throws Exception {
@@ -162,7 +184,9 @@ class TlsOrRedirectTest {
                 certificate.pemFile().toString()));
     HttpLogin login = HttpLogin.of(settings, (user, mechanism) -> null, clock);
     BoundedLog log = new BoundedLog(new SubstituteLogger("http", logged, false), clock);
-    return new EmbeddedChannel(new TlsOrRedirect(login, rounds, memory, log)) {
+    return new EmbeddedChannel(
+        new SocketTurns(rounds, () -> Optional.of(LongRounds.BEFORE_LOGIN)),
+        new TlsOrRedirect(login, connections, memory, log)) {
       @Override
       protected SocketAddress remoteAddress0() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);

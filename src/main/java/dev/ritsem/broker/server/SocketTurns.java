@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the time of a connection's reads in {@link LongRounds}: tiny TLS records and key updates
  * are slow, and no request needs to result from them. The connections of a culprit take turns to
- * read, and their bytes wait in the socket. Stands between the socket and TLS. Used on the
+ * read, and their bytes wait in the socket. Stands next to the socket, before TLS. Used on the
  * connection's event loop.
  */
-public final class TlsTurns extends ChannelDuplexHandler {
+public final class SocketTurns extends ChannelDuplexHandler {
   private final LongRounds rounds;
   private final Supplier<Optional<String>> account;
 
@@ -26,6 +26,7 @@ public final class TlsTurns extends ChannelDuplexHandler {
   private FairExecutor.@Nullable Place place;
 
   private boolean hasTurn;
+  private boolean skipsTurn;
 
   /** Whether bytes were asked for during the wait, while automatic reading was off. */
   private boolean isAsked;
@@ -34,9 +35,15 @@ public final class TlsTurns extends ChannelDuplexHandler {
    * @param account the user, or {@link LongRounds#BEFORE_LOGIN}; empty if the connection never
    *     waits
    */
-  public TlsTurns(LongRounds rounds, Supplier<Optional<String>> account) {
+  public SocketTurns(LongRounds rounds, Supplier<Optional<String>> account) {
     this.rounds = rounds;
     this.account = account;
+  }
+
+  /** Lets the first read go ahead without a turn. */
+  public SocketTurns withFreeFirstRead() {
+    skipsTurn = true;
+    return this;
   }
 
   @Override
@@ -45,12 +52,13 @@ public final class TlsTurns extends ChannelDuplexHandler {
   }
 
   private boolean admitReads(ChannelHandlerContext context) {
-    if (place == null && !hasTurn) {
+    if (place == null && !hasTurn && !skipsTurn) {
       account
           .get()
           .filter(owner -> rounds.culprits().contain(context.executor(), owner))
           .ifPresent(culprit -> awaitTurn(context, culprit));
     }
+    skipsTurn = false;
     return place == null;
   }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Many connections of one user become ready at once. */
 @Tag("pre-merge")
 @Timeout(60)
-class TlsTurnsTest {
+class SocketTurnsTest {
   private static final String USER = "User:mallory";
   private static final int CONNECTIONS = 50;
   private static final int SENT_BYTES = 100;
@@ -151,7 +151,7 @@ class TlsTurnsTest {
                     channel
                         .pipeline()
                         .addLast(
-                            new TlsTurns(rounds, () -> Optional.of(account)),
+                            new SocketTurns(rounds, () -> Optional.of(account)),
                             new SlowTls(msPerByte));
                   }
                 })

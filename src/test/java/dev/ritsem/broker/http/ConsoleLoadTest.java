@@ -79,6 +79,7 @@ class ConsoleLoadTest {
   private final List<ApiMessage> requests = new CopyOnWriteArrayList<>();
   private final List<Runnable> schemaTasks = new CopyOnWriteArrayList<>();
   private final CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+  private Executor workers = Runnable::run;
   private BrokerClient brokersOfUsers = REGISTRY;
   private BrokerClient brokers =
       (broker, api, request, version) -> {
@@ -281,6 +282,7 @@ class ConsoleLoadTest {
             read.thenCompose(now -> cluster.send(broker, api, request, version))
                 .thenApply(ConsoleLoadTest::withBroker);
     List<Runnable> background = new ArrayList<>();
+    workers = background::add;
     HttpRoutes routes = views(user -> null, user -> Runnable::run, background::add);
     Map<String, List<String>> query = Map.of("q", List.of("o"));
     List<CompletableFuture<HttpReply>> replies =
@@ -324,17 +326,17 @@ class ConsoleLoadTest {
   }
 
   /** Of a client that leaves at once. */
-  private static void search(HttpRoutes routes) {
+  private void search(HttpRoutes routes) {
     EmbeddedChannel channel = new EmbeddedChannel();
     search(routes, channel);
     channel.finishAndReleaseAll();
   }
 
-  private static void search(HttpRoutes routes, EmbeddedChannel channel) {
+  private void search(HttpRoutes routes, EmbeddedChannel channel) {
     search(routes, "ada", channel);
   }
 
-  private static void search(HttpRoutes routes, String user, EmbeddedChannel channel) {
+  private void search(HttpRoutes routes, String user, EmbeddedChannel channel) {
     HttpReply reply =
         call(routes, user, "GET", "/api/records/orders", Map.of("partition", List.of("0"))).join();
     new ChannelEventStream(
@@ -378,12 +380,12 @@ class ConsoleLoadTest {
                 List::of)));
   }
 
-  private static CompletableFuture<HttpReply> call(
+  private CompletableFuture<HttpReply> call(
       HttpRoutes routes, String user, String method, String path, Map<String, List<String>> query) {
     return call(routes, user, method, path, query, "");
   }
 
-  private static CompletableFuture<HttpReply> call(
+  private CompletableFuture<HttpReply> call(
       HttpRoutes routes,
       String user,
       String method,
@@ -403,6 +405,7 @@ class ConsoleLoadTest {
         .answer()
         .apply(
             new HttpCall(found.values(), query, EmptyHttpHeaders.INSTANCE, access, false)
+                .countedBy(new UserLimit("pending requests", 100, 100), workers)
                 .with(body.getBytes(UTF_8)))
         .toCompletableFuture();
   }

@@ -33,8 +33,9 @@ public final class StartNotice {
 
   /** Responds if the peer asks, and closes the channel in any case. */
   public static void offer(Channel channel, String notice) {
-    Future<?> unused =
+    Future<?> limit =
         channel.eventLoop().schedule(() -> close(channel), LIMIT_MS, TimeUnit.MILLISECONDS);
+    channel.closeFuture().addListener(closed -> limit.cancel(false));
     channel
         .pipeline()
         .addLast(

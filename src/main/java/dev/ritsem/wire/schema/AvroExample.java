@@ -16,6 +16,9 @@ final class AvroExample {
   /** A few types that use each other twice make very many parts. */
   private static final int PARTS_MAX = 1_000;
 
+  /** Arrays and unions can hide that a record contains itself. */
+  private static final int DEPTH_MAX = 100;
+
   private static final int FIXED_BYTES_MAX = 1_000;
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -27,9 +30,20 @@ final class AvroExample {
   private final Set<Schema.Field> defaulted = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private int parts;
+  private int depth;
 
-  /** The value; lacks fields if it would be too large. */
+  /** The value; lacks fields if it would be too large, and has null where it would be too deep. */
   JsonNode value(Schema schema) {
+    if (depth == DEPTH_MAX) {
+      return JSON.nullNode();
+    }
+    depth++;
+    JsonNode value = ofType(schema);
+    depth--;
+    return value;
+  }
+
+  private JsonNode ofType(Schema schema) {
     return switch (schema.getType()) {
       case NULL -> JSON.nullNode();
       case BOOLEAN -> JSON.booleanNode(false);

@@ -13,6 +13,9 @@ final class ProtobufExample {
   /** A few messages that use each other twice make very many parts. */
   private static final int PARTS_MAX = 1_000;
 
+  /** A chain of messages can be deeper than JSON may be. */
+  private static final int DEPTH_MAX = 50;
+
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** The messages around the present place; a type can contain itself. */
@@ -28,12 +31,12 @@ final class ProtobufExample {
       if (++parts > PARTS_MAX) {
         break;
       }
-      boolean isOpen =
+      boolean isLeftOut =
           field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-              && open.contains(field.getMessageType());
+              && (open.size() >= DEPTH_MAX || open.contains(field.getMessageType()));
       if (field.isMapField()) {
         message.putObject(field.getName());
-      } else if (!isOpen && field.getRealContainingOneof() == null) {
+      } else if (!isLeftOut && field.getRealContainingOneof() == null) {
         JsonNode value = value(field);
         message.set(
             field.getName(),

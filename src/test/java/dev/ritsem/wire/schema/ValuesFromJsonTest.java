@@ -169,4 +169,25 @@ class ValuesFromJsonTest {
     assertThat(schema.example().toString()).hasSizeBetween(1_000, 20_000);
     assertThatThrownBy(() -> schema.bytesOf("{}")).hasMessageContaining("1,000,000 types");
   }
+
+  @ParameterizedTest
+  @CsvSource({"AVRO", "PROTOBUF", "JSON"})
+  void anExampleOfADeepSchemaCanBeWritten(SchemaType type) throws Exception {
+    StringBuilder chain =
+        new StringBuilder("syntax = \"proto3\"; message M0 { repeated M1 a = 1; }");
+    for (int i = 1; i < 600; i++) {
+      chain.append("message M" + i + " { repeated M" + (i + 1) + " a = 1; }");
+    }
+    String text =
+        switch (type) {
+          case AVRO ->
+              "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"a\",\"type\":%s[\"R\",\"null\"]%s}]}"
+                  .formatted("{\"type\":\"array\",\"items\":".repeat(60), "}".repeat(60));
+          case PROTOBUF -> chain + "message M600 {}";
+          case JSON -> "{\"properties\":{\"a\":".repeat(45) + "{}" + "}}".repeat(45);
+        };
+
+    assertThat(JSON.writeValueAsString(type.parse(text, List.of()).example()))
+        .startsWith("{\"a\":");
+  }
 }

@@ -10,12 +10,12 @@ import dev.ritsem.broker.coordinator.AppendQueue.Marker;
 import dev.ritsem.broker.coordinator.AppendQueue.Settled;
 import dev.ritsem.broker.coordinator.DueEntities.AccountQueue;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.wire.transport.BoundedLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -32,8 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RunningStateMachines<
     E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>> {
-  private static final Logger logger = LoggerFactory.getLogger(RunningStateMachines.class);
-
   private static final long NANOS_PER_MS = 1_000_000L;
 
   /**
@@ -47,6 +45,7 @@ final class RunningStateMachines<
   private final CoordinatorParts<E, Q, M> shared;
   private final StateMachineFactory<M> factory;
   private final WriteQueue writes;
+  private final BoundedLog faults;
   private final Map<String, StateMachineCore<E, Q, M>> running = Shrinking.map();
   private final EntityDeadlines deadlines = new EntityDeadlines();
   private final DueEntities due = new DueEntities();
@@ -71,6 +70,7 @@ final class RunningStateMachines<
     this.factory = factory;
     this.image = image;
     this.writes = writes;
+    this.faults = new BoundedLog(LoggerFactory.getLogger(StateMachineCore.class), shared.clock());
   }
 
   int size() {
@@ -115,6 +115,7 @@ final class RunningStateMachines<
             shared.clock(),
             shared.lease(),
             new EntityMemory(shared.memory(), shared.use(), entityId),
+            faults,
             writes));
   }
 
@@ -245,10 +246,9 @@ final class RunningStateMachines<
       Marker marker = item.marker();
       if (write != null) {
         if (clientError == ErrorCode.UNKNOWN_SERVER_ERROR) {
-          logger.warn(
-              "{}: the log has refused a change: {}",
-              ClientNames.kept(write.entityId()),
-              settled.error());
+          StateMachineCore<E, Q, M> core = running.get(write.entityId());
+          String name = core == null ? ClientNames.kept(write.entityId()) : core.name();
+          faults.warn(name + ": the log has refused a change: " + settled.error());
         }
         settle(write, settled.outcome(), clientError, turns);
       } else if (marker != null) {

@@ -13,6 +13,7 @@ import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.wire.record.ValueTooLarge;
+import dev.ritsem.wire.transport.BoundedLog;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -64,6 +65,7 @@ final class StateMachineCore<
   private final Clock clock;
   private final LeadershipLease lease;
   private final WriteQueue writes;
+  private final BoundedLog faults;
   private final StateMachineTimers timers = new StateMachineTimers();
 
   /** Unsettled writes, oldest first; their events are already replayed. */
@@ -86,6 +88,7 @@ final class StateMachineCore<
    *
    * @param lease responses are sent only while it is valid; afterwards another broker may be the
    *     coordinator
+   * @param faults for lines that each request can cause; shared, because entities come and go
    * @param writes receives the records to append
    */
   StateMachineCore(
@@ -96,7 +99,9 @@ final class StateMachineCore<
       Clock clock,
       LeadershipLease lease,
       EntityMemory memory,
+      BoundedLog faults,
       WriteQueue writes) {
+    this.faults = faults;
     this.memory = memory;
     this.entityId = entityId;
     this.machine = machine;
@@ -164,6 +169,11 @@ final class StateMachineCore<
 
   String entityId() {
     return entityId;
+  }
+
+  /** What log lines call the entity. The only entity of a topic has no id. */
+  String name() {
+    return entityId.isEmpty() ? machine.getClass().getSimpleName() : ClientNames.kept(entityId);
   }
 
   M machine() {
@@ -409,8 +419,7 @@ final class StateMachineCore<
     try {
       decision.accept(output);
       if (output.isTooLarge()) {
-        logger.warn(
-            "{}: a change is too large for the log; taking it back", ClientNames.kept(entityId));
+        faults.warn(name() + ": a change is too large for the log; taking it back");
         // At once, so that it takes no later decision with it, such as the removal of a member.
         takeBack(output, ErrorCode.UNKNOWN_SERVER_ERROR);
       } else if (request == null || !output.hasOutgrownBudget()) {
@@ -420,9 +429,7 @@ final class StateMachineCore<
         takeBack(output, ErrorCode.COORDINATOR_NOT_AVAILABLE);
       } else {
         // A rollback would keep what is not logged.
-        logger.warn(
-            "{}: no memory for a request; restoring the state from the log",
-            ClientNames.kept(entityId));
+        faults.warn(name() + ": no memory for a request; restoring the state from the log");
         restore(request, output, ErrorCode.COORDINATOR_NOT_AVAILABLE);
       }
     } catch (WireException refusal) {
@@ -451,8 +458,7 @@ final class StateMachineCore<
   }
 
   private void restart(@Nullable Q request, Decision failed, Throwable fault) {
-    logger.error(
-        "{}: request failed; restoring the state from the log", ClientNames.kept(entityId), fault);
+    faults.error(name() + ": request failed; restoring the state from the log", fault);
     restore(request, failed, ErrorCode.UNKNOWN_SERVER_ERROR);
   }
 
@@ -483,10 +489,7 @@ final class StateMachineCore<
     try {
       machine.topicsChanged(image, clock.nowMs(), output);
     } catch (RuntimeException fault) {
-      logger.error(
-          "{}: failed to follow the topics; waiting for their next change",
-          ClientNames.kept(entityId),
-          fault);
+      faults.error(name() + ": failed to follow the topics; waiting for their next change", fault);
       takeBack(output, ErrorCode.UNKNOWN_SERVER_ERROR);
       return;
     }

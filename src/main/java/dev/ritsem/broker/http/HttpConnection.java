@@ -517,10 +517,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       stream(context, responder, events, visitor);
     } else {
       Throwable cause = failure == null ? new IllegalStateException("no reply") : failure;
-      HttpException fault = HttpException.of(cause);
-      if (fault.status() == HttpException.INTERNAL) {
-        log.warn("an HTTP request failed", cause);
-      }
+      HttpException fault = HttpException.logged(cause);
       if (fault.status() == HttpException.UNAUTHORIZED) {
         Document question = parts.users().question(fault, visitor);
         var unused =

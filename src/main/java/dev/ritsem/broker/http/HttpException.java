@@ -5,8 +5,10 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.registryclient.RegistryException;
+import dev.ritsem.wire.transport.BoundedLog;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,13 +21,13 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The rejection of a request, with the status and the text that the client gets. */
 public final class HttpException extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private static final Logger log = LoggerFactory.getLogger(HttpException.class);
+  private static final BoundedLog log =
+      new BoundedLog(LoggerFactory.getLogger(HttpException.class), SystemClock.INSTANCE);
 
   static final int BAD_REQUEST = 400;
   static final int UNAUTHORIZED = 401;
@@ -143,7 +145,7 @@ public final class HttpException extends RuntimeException {
         : new HttpException(status(known), String.valueOf(known.getMessage()));
   }
 
-  /** The same where the response has begun; logs the reason if this node has failed. */
+  /** The same, and logs the reason if this node has failed, a few times a second at most. */
   public static HttpException logged(Throwable failure) {
     HttpException fault = of(failure);
     if (fault.status() == INTERNAL) {

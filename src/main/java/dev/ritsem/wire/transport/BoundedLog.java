@@ -2,7 +2,9 @@ package dev.ritsem.wire.transport;
 
 import dev.ritsem.base.time.Clock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Writes at most a few log lines per second, for events that clients can cause. The next line has
@@ -30,6 +32,22 @@ public final class BoundedLog {
 
   /** The same for a line that takes long to make. */
   public void info(Supplier<String> message) {
+    write(Level.INFO, message, null);
+  }
+
+  public void warn(String message) {
+    write(Level.WARN, () -> message, null);
+  }
+
+  public void warn(String message, Throwable cause) {
+    write(Level.WARN, () -> message, cause);
+  }
+
+  public void error(String message, Throwable cause) {
+    write(Level.ERROR, () -> message, cause);
+  }
+
+  private void write(Level level, Supplier<String> message, @Nullable Throwable cause) {
     long before;
     synchronized (this) {
       long now = clock.nanoTime();
@@ -45,10 +63,14 @@ public final class BoundedLog {
       before = leftOut;
       leftOut = 0;
     }
-    if (before > 0) {
-      log.info("{} ({} similar messages suppressed)", message.get(), before);
-    } else {
-      log.info("{}", message.get());
+    String line =
+        before > 0
+            ? message.get() + " (" + before + " similar messages suppressed)"
+            : message.get();
+    switch (level) {
+      case ERROR -> log.error("{}", line, cause);
+      case WARN -> log.warn("{}", line, cause);
+      default -> log.info("{}", line);
     }
   }
 }

@@ -7,10 +7,12 @@ import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.wire.transport.BoundedLog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The core of one entity for simulations that have their own log, clock and network. Events are
@@ -60,6 +62,7 @@ public final class SimulatedEntity<
             clock,
             LeadershipLease.ALWAYS,
             new EntityMemory(MemoryBudget.unlimited(), MemoryUse.GROUPS, entityId),
+            new BoundedLog(LoggerFactory.getLogger(StateMachineCore.class), clock),
             write -> log.accept(new Append(write.number(), stored(write.entries()))));
   }
 

@@ -7,6 +7,7 @@ import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.PendingWrite.Entry;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.transport.BoundedLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs one state machine as in a broker, but in one thread: with an adjustable clock and timers,
@@ -304,6 +306,7 @@ public final class StateMachineDriver<
         clock,
         LeadershipLease.ALWAYS,
         new EntityMemory(memory, MemoryUse.GROUPS, entityId),
+        new BoundedLog(LoggerFactory.getLogger(StateMachineCore.class), clock),
         new WriteQueue() {
           @Override
           public void offer(PendingWrite write) {

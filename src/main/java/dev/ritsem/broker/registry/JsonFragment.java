@@ -42,7 +42,8 @@ public record JsonFragment(String json) {
 
   static JsonFragment of(JsonNode value) {
     try {
-      return new JsonFragment(JSON.writeValueAsString(value));
+      // Records of other registries can have them.
+      return new JsonFragment(LoneSurrogates.escaped(JSON.writeValueAsString(value)));
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot serialize a JSON tree", e);
     }

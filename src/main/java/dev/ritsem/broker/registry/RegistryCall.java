@@ -65,7 +65,9 @@ public record RegistryCall(
    */
   JsonNode json() {
     try {
-      return JSON.readTree(body);
+      JsonNode tree = JSON.readTree(body);
+      LoneSurrogates.refuse(tree);
+      return tree;
     } catch (JsonProcessingException e) {
       // Limits, of levels for example, have no place.
       JsonLocation at = e.getLocation();
@@ -85,6 +87,7 @@ public record RegistryCall(
     if (value == null) {
       throw RegistryException.badRequest("'%s' is missing.".formatted(name));
     }
+    LoneSurrogates.refuse(value);
     return value;
   }
 

@@ -88,6 +88,16 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
 
   @Override
   public byte[] key(RegistryEvent event) {
+    return keyOf(event);
+  }
+
+  /** The size of an event's key and value. */
+  static long sizeInBytes(RegistryEvent event) {
+    byte[] value = valueOf(event);
+    return keyOf(event).length + (value == null ? 0L : value.length);
+  }
+
+  private static byte[] keyOf(RegistryEvent event) {
     if (event instanceof SchemaStored stored) {
       return schemaKey(stored.schema().subject(), stored.schema().version());
     }
@@ -126,6 +136,10 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
 
   @Override
   public byte @Nullable [] value(RegistryEvent event, int bytesMax) {
+    return valueOf(event);
+  }
+
+  private static byte @Nullable [] valueOf(RegistryEvent event) {
     if (event instanceof SchemaStored stored) {
       return bytes(schema(stored.schema()));
     }
@@ -144,7 +158,7 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
       return bytes(value);
     }
     if (event instanceof Respelled respelled) {
-      return value(respelled.event());
+      return valueOf(respelled.event());
     }
     if (event instanceof IdsUsed used) {
       ObjectNode value = object();

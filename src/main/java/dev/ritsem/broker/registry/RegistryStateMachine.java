@@ -4,7 +4,9 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.registry.RegistryEvent.SchemaRemoved;
 import dev.ritsem.wire.registryclient.RegistryException;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,12 +40,29 @@ public final class RegistryStateMachine
     RegistryDecision<R> decision;
     try {
       decision = request.decide().apply(state);
+      requireRoomForRemovals(decision.events(), output);
     } catch (RegistryException fault) {
       output.answer(request.reply(), CompletableFuture.failedFuture(fault));
       return;
     }
     decision.events().forEach(output::append);
     output.answer(request.reply(), CompletableFuture.completedFuture(decision.response()));
+  }
+
+  /** Each removed version takes a record, and all records of a decision are in one batch. */
+  private static void requireRoomForRemovals(
+      List<RegistryEvent> events, StateMachineOutput<RegistryEvent> output) {
+    if (events.stream().filter(SchemaRemoved.class::isInstance).count() < 2) {
+      return;
+    }
+    long bytes = 0;
+    for (RegistryEvent event : events) {
+      bytes += RegistryRecordFormat.sizeInBytes(event);
+      if (!output.fitsBatch(events.size(), bytes)) {
+        throw RegistryException.tooLarge(
+            "The subject has too many soft-deleted versions to remove them at once: permanently delete versions one by one, then try again.");
+      }
+    }
   }
 
   @Override

@@ -127,6 +127,8 @@ final class SchemaWrites {
         imports
             ? imported(session, proposal, parsed, normalize)
             : completed.stored(parsed, normalize);
+    // The stored form has resolved the escapes inside the schema.
+    LoneSurrogates.refuse(content.text());
     if (content.text().length() > SchemaType.LENGTH_MAX) {
       throw RegistryException.tooLarge(
           String.format(

@@ -2,6 +2,7 @@ package dev.ritsem.broker.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -587,5 +588,24 @@ class RegistryOperationsTest {
     assertThat(registry.get("/v1/metadata/id")).contains("\"kafka-cluster\":\"cluster\"");
     assertThat(registry.get("/v1/metadata/version")).startsWith("200 {");
     assertThat(registry.log()).as("reading writes nothing").isEmpty();
+  }
+
+  @Test
+  void halfOfASurrogatePairIsRefused() {
+    String versions = "/subjects/a/versions";
+    assertThat(
+            List.of(
+                registry.put("/config/a", "{\"a\":\"\\ud800\"}"),
+                registry.put("/config/a", "{\"\\udc00\":1}"),
+                registry.put("/config/:.\ud800:", "{\"compatibility\":\"NONE\"}"),
+                registry.post(
+                    versions, "{\"schema\":\"\\\"int\\\"\",\"metadata\":{\"a\":[\"\\ud800\"]}}"),
+                registry.post(
+                    versions, "{\"schema\":\"\\\"int\\\"\",\"ruleSet\":{\"a\":\"\\ud800x\"}}"),
+                registry.register("a\ud800", RIDE),
+                registry.register("a", RIDE.replace("\"fields", "\"doc\":\"\\ud800\",\"fields"))))
+        .allSatisfy(reply -> assertThat(reply).startsWith("400 ").contains("surrogate"));
+    assertThat(registry.log()).isEmpty();
+    assertThat(registry.put("/config/a", "{\"a\":\"\\ud83d\\ude00\"}")).startsWith("200 ");
   }
 }

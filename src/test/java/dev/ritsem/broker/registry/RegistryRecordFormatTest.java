@@ -172,4 +172,13 @@ class RegistryRecordFormatTest {
                     .formatted(version)),
             UTF_8.encode("{\"id\":%d,\"schema\":\"%s\"}".formatted(version, schema))));
   }
+
+  @Test
+  void aVersionWithHalfOfASurrogatePairCanBeWrittenAgain() {
+    schema("rides-value", 1, 7, RIDE + ",\"metadata\":{\"a\":\"\\ud800\"}");
+    registry.restart();
+
+    assertThat(registry.delete("/subjects/rides-value/versions/1")).isEqualTo("200 1");
+    assertThat(registry.replayed()).isEqualTo(registry.state());
+  }
 }

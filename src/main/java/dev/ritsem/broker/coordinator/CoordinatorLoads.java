@@ -2,15 +2,23 @@ package dev.ritsem.broker.coordinator;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryUse;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the coordinator partitions of a node. A load reads the history that is not compacted yet,
  * so it may briefly hold a hash for as many keys as its partition ever had, and the past peaks of
  * several partitions need not fit into the heap together. So one large log is loaded at a time, and
  * one small log beside it, which need not wait for the history that another user has written. The
- * kinds of coordinators take turns. Thread-safe.
+ * kinds of coordinators take turns.
+ *
+ * <p>So do the accounts whose requests need a partition. A load waits in the line of each of them
+ * too, and runs in the turn that comes first. An account therefore does not wait for all the
+ * partitions that another has filled. Thread-safe.
  */
 public final class CoordinatorLoads {
   /** Such a log is loaded within a tenth of a second, with at most 10 MB of hashes. */
@@ -28,10 +36,53 @@ public final class CoordinatorLoads {
   }
 
   /** The executors for the loads of one kind, by the size of the log in bytes. */
-  public LongFunction<Executor> of(MemoryUse use) {
+  public LongFunction<LoadTurn> of(MemoryUse use) {
     return bytes ->
         bytes <= SMALL_LOG_BYTES
-            ? small.of(use)
-            : large.of(new Line(use, Long.highestOneBit(bytes)));
+            ? new WaitingLoad(small, use)
+            : new WaitingLoad(large, new Line(use, Long.highestOneBit(bytes)));
+  }
+
+  private static final class WaitingLoad implements LoadTurn {
+    private final FairExecutor executor;
+    private final Object ownLine;
+    private final Queue<FairExecutor.Place> places = new ConcurrentLinkedQueue<>();
+
+    /** Null once it has begun. */
+    private final AtomicReference<@Nullable Runnable> load = new AtomicReference<>();
+
+    WaitingLoad(FairExecutor executor, Object ownLine) {
+      this.executor = executor;
+      this.ownLine = ownLine;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      load.set(task);
+      waitIn(ownLine);
+    }
+
+    @Override
+    public void askedBy(String account) {
+      waitIn(account);
+    }
+
+    private void waitIn(Object line) {
+      FairExecutor.Place place = executor.place(line);
+      // Added before the check: a load that begins after the check finds the place and leaves it.
+      places.add(place);
+      if (load.get() != null) {
+        place.execute(this::run);
+      }
+    }
+
+    private void run() {
+      Runnable task = load.getAndSet(null);
+      if (task != null) {
+        // Otherwise each of the other lines would spend a turn on nothing.
+        places.forEach(FairExecutor.Place::leave);
+        task.run();
+      }
+    }
   }
 }

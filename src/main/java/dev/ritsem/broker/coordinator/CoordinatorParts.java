@@ -26,7 +26,7 @@ record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorSt
     StateMachineFactories<M> factories,
     Clock clock,
     LeadershipLease lease,
-    LongFunction<Executor> loads,
+    LongFunction<LoadTurn> loads,
     MemoryBudget memory,
     MemoryUse use,
     AppendBacklog backlog,

@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -92,7 +91,7 @@ public final class CoordinatorRuntime<
       Replicas replicas,
       LeadershipLease lease,
       Clock clock,
-      LongFunction<Executor> loads,
+      LongFunction<LoadTurn> loads,
       Function<TopicIdPartition, DispatcherSelector> dispatcher,
       MemoryBudget memory,
       MemoryUse use) {}

@@ -23,6 +23,8 @@ import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +45,9 @@ final class PartitionLoading<
   /** How often to check for the leadership while there is no notification of it. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
 
+  /** So many accounts give their turns to one load. Each takes a little memory until it ends. */
+  private static final int ASKING_MAX = 100;
+
   private static final Logger logger = LoggerFactory.getLogger(PartitionLoading.class);
   private static final long NANOS_PER_MS = 1_000_000L;
   private static final CheckLeadership CHECK_LEADERSHIP = new CheckLeadership();
@@ -53,6 +58,11 @@ final class PartitionLoading<
   private final StateMachineFactory<M> factory;
   private final long begunNanos;
   private final HeldRequests held = new HeldRequests();
+
+  /** The accounts that have sent a request, also if it was refused. */
+  private final Set<String> asking = new LinkedHashSet<>();
+
+  private @Nullable LoadTurn turn;
 
   /**
    * The end of what earlier coordinators may have appended; loading waits until it is committed.
@@ -137,11 +147,10 @@ final class PartitionLoading<
     PartitionLoader<E, M> loader =
         new PartitionLoader<>(
             shared.format(), factory, shared.settings().loadBufferBytes(), () -> stopped);
+    turn = shared.loads().apply(log.sizeInBytes());
     getContext()
-        .pipeToSelf(
-            CompletableFuture.supplyAsync(
-                () -> loader.load(log), shared.loads().apply(log.sizeInBytes())),
-            LoadEnded::new);
+        .pipeToSelf(CompletableFuture.supplyAsync(() -> loader.load(log), turn), LoadEnded::new);
+    asking.forEach(turn::askedBy);
   }
 
   // The loader of this actor made it.
@@ -172,6 +181,9 @@ final class PartitionLoading<
 
   private Behavior<Command> onRequest(Request request) {
     held.add(request);
+    if (asking.size() < ASKING_MAX && asking.add(request.account()) && turn != null) {
+      turn.askedBy(request.account());
+    }
     return this;
   }
 

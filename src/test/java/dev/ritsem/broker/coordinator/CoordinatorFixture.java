@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -97,7 +96,8 @@ final class CoordinatorFixture {
   }
 
   /** Runs loads at once, on the caller's thread, or keeps them until they may run. */
-  private static final class Loads implements Executor {
+  private static final class Loads implements LoadTurn {
+    private final Queue<String> asking = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> kept = new ArrayDeque<>();
     private boolean keeps;
 
@@ -111,6 +111,16 @@ final class CoordinatorFixture {
       }
       load.run();
     }
+
+    @Override
+    public void askedBy(String account) {
+      asking.add(account);
+    }
+  }
+
+  /** The accounts that have given their turns to loads. */
+  List<String> askingForLoads() {
+    return List.copyOf(loads.asking);
   }
 
   void keepLoads() {

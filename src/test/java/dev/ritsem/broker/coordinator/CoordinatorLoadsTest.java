@@ -45,7 +45,32 @@ class CoordinatorLoadsTest {
     assertThat(loaded).containsExactly("groups-0", "transactions-0", "groups-1");
   }
 
-  private void load(String name, MemoryUse use, long bytes) {
-    loads.of(use).apply(bytes).execute(() -> loaded.add(name));
+  @Test
+  void anAccountWaitsForOneLoadOfEachOtherLineAndEveryLoadRunsOnce() {
+    for (long bytes : List.of(LARGE - 1, LARGE)) {
+      loaded.clear();
+      List<LoadTurn> turns = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        turns.add(load("groups-" + i, MemoryUse.GROUPS, bytes));
+      }
+      turns.forEach(turn -> turn.askedBy("mallory"));
+      turns.get(0).askedBy("alice"); // Loaded in another turn, so it costs her none.
+      turns.get(49).askedBy("alice");
+      while (!running.isEmpty()) {
+        assertThat(running).hasSize(1);
+        running.remove().run();
+      }
+
+      assertThat(loaded).startsWith("groups-0", "groups-1", "groups-49");
+      assertThat(loaded).hasSize(50).doesNotHaveDuplicates();
+      turns.get(0).askedBy("bob");
+      assertThat(running).isEmpty();
+    }
+  }
+
+  private LoadTurn load(String name, MemoryUse use, long bytes) {
+    LoadTurn turn = loads.of(use).apply(bytes);
+    turn.execute(() -> loaded.add(name));
+    return turn;
   }
 }

@@ -277,6 +277,20 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void eachAccountThatAsksForALoadingPartitionGivesItOneTurn() {
+    broker.createTopic();
+    broker.keepLoads();
+    broker.lead(0, 1);
+    Patience.await("the load is due", () -> broker.keptLoads() == 1);
+    for (String account : List.of("mallory", "mallory", "alice")) {
+      broker.runtime.tell(
+          new Counters.Request(ENTITY, Action.READ, 0, new AwaitedReply<Long>().paidBy(account)));
+    }
+    Patience.await("the last one has asked", () -> broker.askingForLoads().contains("alice"));
+    assertThat(broker.askingForLoads()).containsExactly("mallory", "alice");
+  }
+
+  @Test
   void requestsThatWaitForALoadAreRefusedWhenTheLeadershipMoves() {
     broker.createTopic();
     broker.keepLoads();

@@ -44,8 +44,14 @@ final class SaslMechanism implements AutoCloseable {
   private static final String PROTOCOL = "kafka";
   private static final String USER_PREFIX = "user_";
 
-  /** The parsers of JSON and DER need much memory or time for a token that is deeply nested. */
+  /**
+   * The parsers of JSON and DER need much memory or time for a token that is deeply nested. A
+   * password of PLAIN can be a token, too.
+   */
   private static final int TOKEN_BYTES_MAX = 65_536;
+
+  /** Regular expressions parse these messages slowly. Those of clients have a few hundred bytes. */
+  private static final int SCRAM_BYTES_MAX = 2_048;
 
   private final String name;
   private final int messageBytesMax;
@@ -77,11 +83,11 @@ final class SaslMechanism implements AutoCloseable {
     OAuthBearerSaslServerProvider.initialize();
     ListenerName listenerName = ListenerName.normalised(listener);
     this.name = name;
-    boolean hasTokens = name.equals(OAUTHBEARER) || name.equals(GSSAPI);
+    int usualBytesMax = ScramMechanism.isScram(name) ? SCRAM_BYTES_MAX : TOKEN_BYTES_MAX;
     boolean isRaised =
         settings.get(SaslSettings.MAX_RECEIVE_SIZE)
             > BrokerSecurityConfigs.DEFAULT_SASL_SERVER_MAX_RECEIVE_SIZE;
-    this.messageBytesMax = hasTokens && !isRaised ? TOKEN_BYTES_MAX : Integer.MAX_VALUE;
+    this.messageBytesMax = isRaised ? Integer.MAX_VALUE : usualBytesMax;
     this.alternatives = name.equals(PLAIN) ? List.copyOf(alternatives) : List.of();
     this.configs = ListenerConfigs.of(settings, listenerName, name);
     try {

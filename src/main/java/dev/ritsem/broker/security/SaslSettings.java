@@ -18,9 +18,9 @@ public final class SaslSettings {
           .atLeast(1)
           .unit("bytes")
           .documentation(
-              "Maximum request size until a client has authenticated or reauthenticated. OAUTHBEARER"
-                  + " and GSSAPI messages are limited to 64 KB unless this is raised above its"
-                  + " default.")
+              "Maximum request size until a client has authenticated or reauthenticated. SCRAM"
+                  + " messages are limited to 2 KB and other SASL messages to 64 KB unless this is"
+                  + " raised above its default.")
           .build();
 
   public static final Setting<Integer> FAILED_AUTHENTICATION_DELAY_MS =

@@ -464,7 +464,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private void decode(ByteBuf holder, int start, int length) {
     RequestFrame request;
     try {
-      request = decoder.decode(holder.nioBuffer(start, length));
+      request = decoder.decode(holder.nioBuffer(start, length), !authentication.isKnown());
     } catch (MalformedRequestException e) {
       parts.counters().malformed(e.reason());
       connection.close(String.valueOf(e.getMessage()));

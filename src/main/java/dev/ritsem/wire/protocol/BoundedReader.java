@@ -32,6 +32,12 @@ final class BoundedReader implements Readable {
    */
   static final int FIELDS_MAX = 2_000_000;
 
+  /** Clients send under ten fields in a request before their login; a tagged field counts twice. */
+  private static final int SMALL_FIELDS_MAX = 64;
+
+  /** They name their software, a cluster or a SASL mechanism. */
+  private static final int SMALL_STRING_BYTES_MAX = 1_024;
+
   /** Messages with fewer fields do not read the clock. */
   private static final int UNTIMED_FIELDS = 256;
 
@@ -77,6 +83,7 @@ final class BoundedReader implements Readable {
   private final LongPredicate memory;
   private int fields;
   private boolean keepsUnknownTags;
+  private boolean isBeforeLogin;
 
   /** The class of the whole message, as long as it can have a {@link LargeKeyedArray}. */
   private @Nullable Class<?> topLevel;
@@ -197,6 +204,9 @@ final class BoundedReader implements Readable {
 
   @Override
   public String readString(int length) {
+    if (isBeforeLogin && length > SMALL_STRING_BYTES_MAX) {
+      throw malformed("it sent a string of " + length + " bytes without authenticating");
+    }
     String text = new String(readArray(length), StandardCharsets.UTF_8);
     if (text.length() != length || text.indexOf(REPLACEMENT) >= 0) {
       reserve(ECHO_BYTES_PER_BYTE * length);
@@ -255,6 +265,11 @@ final class BoundedReader implements Readable {
   @Override
   public @Nullable MemoryRecords readRecords(int length) {
     return length < 0 ? null : MemoryRecords.readableRecords(readByteBuffer(length));
+  }
+
+  /** Accepts only few fields and short strings. */
+  void limitBeforeLogin() {
+    isBeforeLogin = true;
   }
 
   /** The rest may be a request between brokers, which can have tagged fields of Ritsem's own. */
@@ -374,6 +389,9 @@ final class BoundedReader implements Readable {
   private void countField() {
     if (++fields >= UNTIMED_FIELDS && fields % FIELDS_PER_CLOCK_READING == 0) {
       checkCost();
+    }
+    if (isBeforeLogin && fields > SMALL_FIELDS_MAX) {
+      throw malformed("it sent over " + SMALL_FIELDS_MAX + " fields without authenticating");
     }
   }
 

@@ -86,8 +86,18 @@ public final class RequestDecoder {
    * @throws MalformedRequestException if the frame is no valid request for this node
    */
   public RequestFrame decode(ByteBuffer frame) {
+    return decode(frame, /* isBeforeLogin= */ false);
+  }
+
+  /**
+   * The same for a client that may be unknown.
+   *
+   * @param isBeforeLogin refuses many fields and long strings, and cuts a long client id short: a
+   *     login may wait for a request of every other address, so none may be expensive
+   */
+  public RequestFrame decode(ByteBuffer frame, boolean isBeforeLogin) {
     try {
-      return decodeFrame(frame);
+      return decodeFrame(frame, isBeforeLogin);
     } catch (MalformedRequestException e) {
       throw e;
     } catch (BufferUnderflowException e) {
@@ -100,7 +110,7 @@ public final class RequestDecoder {
     }
   }
 
-  private RequestFrame decodeFrame(ByteBuffer frame) {
+  private RequestFrame decodeFrame(ByteBuffer frame, boolean isBeforeLogin) {
     short key = frame.getShort();
     short version = frame.getShort();
     int correlationId = frame.getInt();
@@ -113,7 +123,10 @@ public final class RequestDecoder {
       return unsupported(api, version, correlationId);
     }
     BoundedReader reader = new BoundedReader(frame, clock, version, memory);
-    String clientId = readClientId(frame);
+    if (isBeforeLogin) {
+      reader.limitBeforeLogin();
+    }
+    String clientId = readClientId(frame, isBeforeLogin);
     reader.reserve(REQUEST_BYTES + (clientId == null ? 0 : 2L * clientId.length()));
     if (api.requestHeaderVersion(version) >= FIRST_FLEXIBLE_HEADER) {
       skipTags(reader);
@@ -136,8 +149,8 @@ public final class RequestDecoder {
         api, (short) 0, correlationId, null, new ApiVersionsRequestData(), true);
   }
 
-  private @Nullable String readClientId(ByteBuffer frame) {
-    short length = frame.getShort();
+  private @Nullable String readClientId(ByteBuffer frame, boolean cutsShort) {
+    int length = frame.getShort();
     if (length < 0) {
       return null;
     }
@@ -146,6 +159,9 @@ public final class RequestDecoder {
     }
     int start = frame.position();
     frame.position(start + length);
+    if (cutsShort) {
+      length = Math.min(length, KEPT_CLIENT_ID_BYTES_MAX);
+    }
     if (length > KEPT_CLIENT_ID_BYTES_MAX) {
       return StandardCharsets.UTF_8.decode(frame.slice(start, length)).toString();
     }

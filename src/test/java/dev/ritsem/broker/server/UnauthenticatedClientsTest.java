@@ -65,7 +65,8 @@ class UnauthenticatedClientsTest {
 
   private static final int UNAUTHENTICATED_BYTES = MEMORY_BYTES / 8;
 
-  private static final int LOGIN_BYTES_MAX = 524_288;
+  /** Above the default, which lifts the limits of the mechanisms. */
+  private static final int LOGIN_BYTES_MAX = 524_289;
 
   private final EventLoops loops = EventLoops.of(2);
   private final List<RawClient> clients = new ArrayList<>();
@@ -97,6 +98,8 @@ class UnauthenticatedClientsTest {
                 "listener.name.sasl_plaintext.plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required"
                     + " user_alice=\"secret\" user_bob=\"secret\";",
+                "sasl.server.max.receive.size",
+                String.valueOf(LOGIN_BYTES_MAX),
                 "connections.max.reauth.ms",
                 "86400000",
                 "connections.max.idle.ms",

@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
@@ -33,8 +32,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * use finalised features.
  */
 public final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequestData> {
-  private static final Pattern SOFTWARE =
-      Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
   private static final short FIRST_VERSION_WITH_SOFTWARE = 3;
   private static final short FIRST_VERSION_WITH_LEVEL_ZERO = 4;
   private static final int ANY_NODE = -1;
@@ -117,8 +114,23 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
   }
 
   private static boolean namesSoftware(ApiVersionsRequestData request) {
-    return SOFTWARE.matcher(request.clientSoftwareName()).matches()
-        && SOFTWARE.matcher(request.clientSoftwareVersion()).matches();
+    return isWellFormed(request.clientSoftwareName())
+        && isWellFormed(request.clientSoftwareVersion());
+  }
+
+  /** Letters and digits of ASCII, with dots and hyphens between them. */
+  private static boolean isWellFormed(String text) {
+    int last = text.length() - 1;
+    for (int i = 0; i <= last; i++) {
+      char c = text.charAt(i);
+      boolean isAlphanumeric =
+          (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+      boolean isSeparator = (c == '.' || c == '-') && i > 0 && i < last;
+      if (!isAlphanumeric && !isSeparator) {
+        return false;
+      }
+    }
+    return last >= 0;
   }
 
   /** A client names the cluster and the broker that it expects, or neither. */

@@ -132,8 +132,7 @@ final class ChannelEventStream implements EventStream {
   @Override
   public void later(Duration delay, Runnable task) {
     if (!isClosed()) {
-      var unused =
-          channel.eventLoop().schedule(() -> run(task), delay.toMillis(), TimeUnit.MILLISECONDS);
+      ChannelTimer.start(channel, delay.toMillis(), () -> run(task));
     }
   }
 

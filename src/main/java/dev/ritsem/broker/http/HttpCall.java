@@ -25,7 +25,7 @@ public final class HttpCall {
   private final boolean session;
   private final byte[] body;
   private final BooleanSupplier isConnected;
-  private final @Nullable UserLimit pending;
+  private final @Nullable PendingWork pending;
   private final Executor workers;
 
   /**
@@ -50,7 +50,7 @@ public final class HttpCall {
       boolean session,
       byte[] body,
       BooleanSupplier isConnected,
-      @Nullable UserLimit pending,
+      @Nullable PendingWork pending,
       Executor workers) {
     this.workers = workers;
     this.pending = pending;
@@ -76,7 +76,7 @@ public final class HttpCall {
   }
 
   /** The same request, whose later work counts against a limit and runs on its user's workers. */
-  HttpCall countedBy(UserLimit limit, Executor ofUser) {
+  HttpCall countedBy(PendingWork limit, Executor ofUser) {
     return new HttpCall(
         values, parameters, headers, access, session, body, isConnected, limit, ofUser);
   }

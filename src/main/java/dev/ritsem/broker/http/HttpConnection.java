@@ -66,7 +66,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Pages of other nodes may find out whether this one responds. No page can read the response. */
   private static final String PROBES = "/health/";
 
-  private static final int PARAMETERS_MAX = 200;
+  static final int PARAMETERS_MAX = 200;
 
   /** One part of a long text, while it is sent. */
   private static final int LONG_TEXT_BYTES = 1 << 20;
@@ -124,6 +124,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The memory of a response until the client has received it; null if there is none. */
   private SharedBudget<String>.@Nullable Claim response;
 
+  /**
+   * The memory of the request's head while its password is checked or its response streams; null
+   * otherwise.
+   */
+  private SharedBudget<String>.@Nullable Claim keptHead;
+
+  /** The same while the request is pending, which can outlast the connection. */
+  private SharedBudget<String>.@Nullable Claim pinnedHead;
+
   /** Whose memory that is: the user, or the network of a client without a login. */
   private volatile String owner = "";
 
@@ -166,7 +175,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
+  private void keepHead(ChannelHandlerContext context, RequestHead head) {
+    if (context.channel().isActive()) {
+      keptHead = parts.bodies().claim(owner, head.bytes(), () -> close(context));
+    }
+  }
+
+  private void releaseHead() {
+    if (keptHead != null) {
+      keptHead.release();
+      keptHead = null;
+    }
+  }
+
   private void endBody() {
+    releaseHead();
     if (response != null) {
       response.release();
       response = null;
@@ -252,14 +275,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         responder.permit(request.headers().get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS, ""));
         return;
       }
+      RequestHead head = RequestHead.of(request, parts.bodies(), parts.pending());
       CompletionStage<? extends HttpReply> reply =
           HttpUsers.changesSession(request)
-              ? parts.users().changeSession(request, visitor, placeFor(visitor))
-              : answer(context, request, visitor);
+              ? parts.users().changeSession(request, visitor, placeFor(context, visitor, head))
+              : answer(context, request, visitor, head);
       Callbacks.onComplete(
           reply,
           (answered, failure) -> {
             try {
+              releaseHead();
+              if (answered instanceof HttpReply.Events || answered instanceof HttpReply.Dialogue) {
+                keepHead(context, head);
+              }
               respond(context, responder, answered, failure, visitor);
             } catch (RuntimeException | Error fault) {
               exceptionCaught(context, fault);
@@ -304,16 +332,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             Map.of("Location", place)));
   }
 
-  private FairExecutor.@Nullable Place placeFor(HttpCredentials visitor) {
+  private FairExecutor.@Nullable Place placeFor(
+      ChannelHandlerContext context, HttpCredentials visitor, RequestHead head) {
     FairExecutor.Place place = parts.users().placeFor(visitor);
     if (place != null) {
       check = place;
+      keepHead(context, head);
     }
     return place;
   }
 
   private CompletionStage<? extends HttpReply> answer(
-      ChannelHandlerContext context, HttpRequest request, HttpCredentials visitor) {
+      ChannelHandlerContext context,
+      HttpRequest request,
+      HttpCredentials visitor,
+      RequestHead head) {
     QueryStringDecoder uri =
         new QueryStringDecoder(
             request.uri(), StandardCharsets.UTF_8, /* hasPath= */ true, PARAMETERS_MAX + 1);
@@ -334,7 +367,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     CompletionStage<HttpCall> call =
         parts
             .users()
-            .user(visitor, placeFor(visitor))
+            .user(visitor, placeFor(context, visitor, head))
             .whenCompleteAsync(
                 (user, failure) -> {
                   if (user != null) {
@@ -342,6 +375,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     parts.connections().isOf(context.channel(), user);
                     parts.pending().add(owner);
                     isPending = true;
+                    releaseHead();
+                    pinnedHead = head.pin(owner);
                   }
                 },
                 context.executor())
@@ -353,7 +388,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                             request.headers(),
                             permitted(path, access(visitor, user)),
                             parts.users().hasSession(visitor))
-                        .countedBy(parts.pending(), parts.workers().of(owner)),
+                        .countedBy(head, parts.workers().of(owner)),
                 // Only authorizers take time.
                 parts.authorizer() == null || path.permission() == null
                     ? context.executor()
@@ -373,6 +408,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (isPending) {
       parts.pending().remove(owner);
       isPending = false;
+    }
+    if (pinnedHead != null) {
+      pinnedHead.release();
+      pinnedHead = null;
     }
     if (turn != null) {
       turn.end();
@@ -520,13 +559,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       HttpException fault = HttpException.logged(cause);
       if (fault.status() == HttpException.UNAUTHORIZED) {
         Document question = parts.users().question(fault, visitor);
-        var unused =
-            context
-                .executor()
-                .schedule(
-                    () -> responder.send(question),
-                    parts.users().delayMs(visitor),
-                    TimeUnit.MILLISECONDS);
+        ChannelTimer.start(
+            context.channel(), parts.users().delayMs(visitor), () -> responder.send(question));
       } else {
         send(context, responder, fault.document());
       }

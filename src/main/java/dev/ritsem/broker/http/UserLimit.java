@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * A {@link Limiter} for the requests, consumers or streams of HTTP users that refuses with status
  * 429. Thread-safe.
  */
-public final class UserLimit {
+public final class UserLimit implements PendingWork {
   private static final int RETRY_S = 10;
 
   private final String what;
@@ -78,6 +78,7 @@ public final class UserLimit {
    * @return fails with an {@link HttpException}, without the work, if the user or this node holds
    *     too much already
    */
+  @Override
   public <T> CompletionStage<T> during(String user, Supplier<CompletionStage<T>> work) {
     add(user);
     return CompletableFuture.completedFuture(user)

@@ -23,13 +23,19 @@ public record UserMemory(MemoryBudget budget) {
   /** The same for work that learns later how much it holds, and then resizes its claim. */
   public <T> CompletionStage<T> holding(
       String user, long bytes, Function<SharedBudget<String>.Claim, CompletionStage<T>> work) {
-    SharedBudget<String>.Claim claim = budget.transients().tryPin(user, bytes);
+    SharedBudget<String>.Claim claim = pin(budget.transients(), user, bytes);
+    return CompletableFuture.completedFuture(claim)
+        .thenCompose(work)
+        .whenComplete((done, failure) -> claim.release());
+  }
+
+  /** Pins memory, or refuses with status 429. */
+  static SharedBudget<String>.Claim pin(SharedBudget<String> transients, String user, long bytes) {
+    SharedBudget<String>.Claim claim = transients.tryPin(user, bytes);
     if (claim == null) {
       throw HttpException.tooManyRequests(
           "this node has no memory for more pending requests; let some finish", RETRY_S);
     }
-    return CompletableFuture.completedFuture(claim)
-        .thenCompose(work)
-        .whenComplete((done, failure) -> claim.release());
+    return claim;
   }
 }

@@ -142,18 +142,20 @@ final class RecordStream {
             RecordFilter.parse(call.parameter("where").orElse("")),
             decoder(call, "keys"),
             decoder(call, "values"));
+    // A step can outlast the connection, so the search must not keep the call.
+    RequestAccess access = call.access();
     return new HttpReply.Events(
         stream ->
             new RecordStream(
-                    () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
+                    () -> access.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
                     stateFor(call, cluster)
                         .thenApply(
                             state ->
                                 records.pager(
-                                    call.owner(),
+                                    access.account(),
                                     state,
                                     query,
-                                    schemas.apply(call.access()),
+                                    schemas.apply(access),
                                     timersOf(stream))),
                     stream,
                     clock,

@@ -119,14 +119,17 @@ final class FollowRoutes {
 
   private void begin(
       HttpCall call, EventStream stream, TopicFollower.Topic topic, StreamPosition position) {
+    // A pause can outlast the connection, so the follower must not keep the call.
+    RequestAccess access = call.access();
+    String owner = call.owner();
     TopicFollower.Client client =
         new TopicFollower.Client(
-            call.owner(),
-            () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic.name()),
-            bytes -> quotas.read(call.access(), bytes),
-            turns.of(call.owner()));
+            owner,
+            () -> access.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic.name()),
+            bytes -> quotas.read(access, bytes),
+            turns.of(owner));
     try {
-      streams.add(call.owner());
+      streams.add(owner);
     } catch (HttpException overtaken) {
       // Other requests have taken the room while this one looked up its offsets.
       sendFault(stream, overtaken);
@@ -144,7 +147,7 @@ final class FollowRoutes {
     stream.onClose(
         () -> {
           // A step that waits for its turn, or for the quota, keeps the follower on the heap.
-          Callbacks.onComplete(follower.ended(), (done, failure) -> streams.remove(call.owner()));
+          Callbacks.onComplete(follower.ended(), (done, failure) -> streams.remove(owner));
           end.abort(new DisconnectException("The client has disconnected."));
         });
   }

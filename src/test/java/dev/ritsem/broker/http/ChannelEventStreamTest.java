@@ -6,6 +6,7 @@ import dev.ritsem.base.limit.SharedBudget;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ChannelEventStreamTest {
@@ -45,6 +46,17 @@ class ChannelEventStreamTest {
     assertThat(channel.isOpen()).isTrue();
     assertThat(memory.used()).isZero();
     channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void noTimerOutlastsItsStream() throws Exception {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    stream(channel).later(Duration.ofHours(1), () -> {});
+
+    // The close method of this kind of channel would cancel all timers itself.
+    channel.pipeline().close().sync();
+
+    assertThat(channel.runScheduledPendingTasks()).isEqualTo(-1);
   }
 
   private EventStream stream(EmbeddedChannel channel) {

@@ -33,6 +33,12 @@ final class RecordActions {
   /** The largest record, as it is read and as it is written. */
   private static final long RESENDING_BYTES = 32 << 20;
 
+  /**
+   * A value is in memory by itself, in its batch and in the request. The defaults of a schema can
+   * make it far larger than the body.
+   */
+  private static final long VALUE_COPIES = 3;
+
   /** The kind of the changes that are written records. */
   static final String KIND = "records";
 
@@ -82,12 +88,17 @@ final class RecordActions {
     return value(value, topic, body.json().path("schema").asBoolean(), cluster)
         .thenCompose(
             bytes ->
-                cluster
-                    .writer()
-                    .write(
-                        topic,
-                        body.number("partition").orElse(null),
-                        new Content(key, bytes, headers)))
+                new UserMemory(cluster.parts().node().memory())
+                    .during(
+                        call.owner(),
+                        bytes == null ? 0 : VALUE_COPIES * bytes.remaining(),
+                        () ->
+                            cluster
+                                .writer()
+                                .write(
+                                    topic,
+                                    body.number("partition").orElse(null),
+                                    new Content(key, bytes, headers))))
         .thenApply(
             place ->
                 Outcome.recorded(

@@ -1,8 +1,10 @@
 package dev.ritsem.client.internal.transport;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.transport.BrokerAddress;
@@ -10,8 +12,10 @@ import dev.ritsem.wire.transport.TransportEvent;
 import dev.ritsem.wire.transport.TransportOptions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -33,7 +37,7 @@ public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock
 
   @Override
   public Transport open(TransportOptions options) {
-    return new NodeTransport(brokers, self);
+    return new NodeTransport(brokers, self, ConcurrentHashMap.newKeySet());
   }
 
   /** The same for producers that write for users: the leaders charge the payer, not this node. */
@@ -41,7 +45,14 @@ public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock
     return new NodeConnector(PayerTag.on(brokers, payer), self, nodeClock);
   }
 
-  private record NodeTransport(BrokerClient brokers, BrokerId self) implements Transport {
+  /**
+   * The transport of one client.
+   *
+   * @param open the results of the requests that have no response yet
+   */
+  private record NodeTransport(
+      BrokerClient brokers, BrokerId self, Set<CompletableFuture<ApiMessage>> open)
+      implements Transport {
     @Override
     public CompletionStage<ApiMessage> send(
         BrokerAddress broker,
@@ -50,12 +61,20 @@ public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock
         ApiMessage request,
         short highestVersion) {
       BrokerId to = broker.isBootstrap() ? self : new BrokerId(broker.brokerId());
-      return brokers
-          .send(to, api, adapted(request), highestVersion)
-          .exceptionallyCompose(
-              failure ->
-                  CompletableFuture.failedFuture(
-                      new DisconnectException(CompletionCause.of(failure))));
+      CompletionStage<ApiMessage> sent = brokers.send(to, api, adapted(request), highestVersion);
+      CompletableFuture<ApiMessage> result = new CompletableFuture<>();
+      open.add(result);
+      Callbacks.onComplete(
+          sent,
+          (response, failure) -> {
+            open.remove(result);
+            if (failure != null) {
+              result.completeExceptionally(new DisconnectException(CompletionCause.of(failure)));
+            } else if (!result.complete(response)) {
+              WireRecords.releaseAll(response);
+            }
+          });
+      return result;
     }
 
     /** This node writes offsets into batches, which the producer may have to send again. */
@@ -77,8 +96,12 @@ public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock
     @Override
     public void listen(Consumer<TransportEvent> listener) {}
 
+    /** Fails the open requests, whose callbacks would keep the closed client in memory. */
     @Override
     public CompletionStage<Void> close() {
+      for (CompletableFuture<ApiMessage> result : open) {
+        result.completeExceptionally(DisconnectException.INSTANCE);
+      }
       return CompletableFuture.completedFuture(null);
     }
   }

@@ -21,9 +21,12 @@ import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.lang.ref.WeakReference;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +38,13 @@ class HttpConsumerTest {
   private final Clock clock = new ManualClock(0);
   private final MemoryBudget memory = MemoryBudget.unlimited();
   private final RequestAccess user = new RequestAccess(new SomeRequest("ada"), null);
-  private final BrokerClient brokers = (broker, api, request, version) -> new CompletableFuture<>();
+  private final Queue<CompletableFuture<ApiMessage>> responses = new ConcurrentLinkedQueue<>();
+  private final BrokerClient brokers =
+      (broker, api, request, version) -> {
+        CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+        responses.add(response);
+        return response;
+      };
   private final ImageMetadata metadata = new ImageMetadata(new ImagePublisher());
   private final TopicReader reader =
       new TopicReader(brokers, BROKER, Runnable::run, metadata, memory);
@@ -95,6 +104,20 @@ class HttpConsumerTest {
     otherReads.complete(null);
     assertThatThrownBy(poll::join).hasMessageContaining("short of memory");
     assertThatThrownBy(() -> consumer.commit(Map.of())).hasMessageContaining("short of memory");
+  }
+
+  @Test
+  void responsesThatAreStillDueKeepNothingOfAnEarlierAssignment() throws Exception {
+    WeakReference<TopicPartition> partition = assign();
+    awaitAsserted(() -> assertThat(responses).isNotEmpty());
+
+    consumer.assign(Set.of()).toCompletableFuture().join();
+
+    awaitAsserted(
+        () -> {
+          System.gc();
+          assertThat(partition.get()).isNull();
+        });
   }
 
   private WeakReference<TopicPartition> assign() {

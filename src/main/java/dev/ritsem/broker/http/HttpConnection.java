@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
@@ -109,6 +110,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The last check of a password; null if there was none. */
   private FairExecutor.@Nullable Place check;
 
+  /** The reply to a request that needs no login, until it is sent; null otherwise. */
+  private @Nullable CompletableFuture<HttpReply> publicReply;
+
   /** Whether a request is being answered. */
   private boolean busy;
 
@@ -190,6 +194,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void endBody() {
     releaseHead();
+    if (publicReply != null) {
+      publicReply.completeExceptionally(HttpException.disconnected());
+      publicReply = null;
+    }
     if (response != null) {
       response.release();
       response = null;
@@ -355,14 +363,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     checkRead(request, path);
     Map<String, List<String>> parameters = parameters(uri);
     if (!path.login()) {
-      return path.answer()
-          .apply(
-              new HttpCall(
-                  found.values(),
-                  parameters,
-                  request.headers(),
-                  access(visitor, KafkaPrincipal.ANONYMOUS),
-                  false));
+      return untilClosed(
+          path.answer()
+              .apply(
+                  new HttpCall(
+                      found.values(),
+                      parameters,
+                      request.headers(),
+                      access(visitor, KafkaPrincipal.ANONYMOUS),
+                      false)));
     }
     CompletionStage<HttpCall> call =
         parts
@@ -397,6 +406,25 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         .thenApplyAsync(path.answer(), workers())
         .thenCompose(answered -> answered)
         .whenCompleteAsync((reply, failure) -> endTurn(), context.executor());
+  }
+
+  /**
+   * The same reply, which fails when the connection closes. So work that is neither counted nor
+   * charged keeps nothing of the connection and its request.
+   */
+  private CompletionStage<HttpReply> untilClosed(CompletionStage<HttpReply> work) {
+    CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+    publicReply = reply;
+    Callbacks.onComplete(
+        work,
+        (answered, failure) -> {
+          if (failure == null) {
+            reply.complete(answered);
+          } else {
+            reply.completeExceptionally(failure);
+          }
+        });
+    return reply;
   }
 
   /** The owner is known only after the login. */

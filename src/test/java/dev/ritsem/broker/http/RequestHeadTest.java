@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -34,6 +35,7 @@ class RequestHeadTest {
           new HttpRoutes(
               List.of(
                   HttpRoute.get("/slow", "Waits.").answerLater(call -> work),
+                  HttpRoute.get("/probe", "Waits too.").forEveryone().answerLater(call -> work),
                   HttpRoute.get("/live", "Streams.").live(call -> work),
                   HttpRoute.get("/idle", "Streams nothing.")
                       .answer(call -> new HttpReply.Events(stream -> {})),
@@ -76,6 +78,35 @@ class RequestHeadTest {
     work.completeExceptionally(HttpException.notFound("it"));
     channel.runPendingTasks();
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aPendingProbeKeepsNothingOfAClientThatHasLeft() {
+    List<WeakReference<Object>> parts = abandonedProbe();
+    System.gc();
+
+    assertThat(parts).allMatch(part -> part.refersTo(null));
+    assertThat(memory.used()).isZero();
+  }
+
+  private List<WeakReference<Object>> abandonedProbe() {
+    HttpRequest request = request("/probe", 0);
+    String header = "a".repeat(24_000);
+    request.headers().set("Authorization", header);
+    EmbeddedChannel channel = send(request);
+    leave(channel);
+    return List.of(new WeakReference<>(header), new WeakReference<>(channel));
+  }
+
+  @Test
+  void aProbeThatStaysIsAnswered() {
+    EmbeddedChannel channel = send(request("/probe", 0));
+
+    work.complete(HttpReply.json("live"));
+    channel.runPendingTasks();
+
+    HttpResponse response = channel.readOutbound();
+    assertThat(response.status().code()).isEqualTo(200);
   }
 
   @Test

@@ -2,7 +2,7 @@ package dev.ritsem.broker.http;
 
 import dev.ritsem.base.Sha256;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.ClientProof;
 import dev.ritsem.broker.security.ListenerSecurity;
@@ -20,7 +20,9 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -56,18 +58,21 @@ public final class HttpLogin implements AutoCloseable {
   private final Clock clock;
 
   /** The principals of the logins that were checked lately. */
-  private final LruCache<Attempt, Checked> checked = new LruCache<>(REMEMBERED_MAX);
+  private final Map<Attempt, Checked> checked = new ConcurrentHashMap<>();
+
+  /** The places of those. One user can have many logins, for example from many addresses. */
+  private final SharedBudget<String> places = new SharedBudget<>(REMEMBERED_MAX);
 
   /**
    * A principal builder may use the address and the certificates as well as the user name.
    *
-   * @param digest of the header and the certificates: passwords do not stay in memory, and a parsed
-   *     chain can take over 1 MB
+   * @param digest of the credentials and the certificates: passwords do not stay in memory, and a
+   *     parsed chain can take over 1 MB
    */
   private record Attempt(String digest, InetAddress client) {
-    static Attempt of(String authorization, @Nullable SSLSession session, InetAddress client) {
+    static Attempt of(Credentials pair, @Nullable SSLSession session, InetAddress client) {
       MessageDigest digest = Sha256.newDigest();
-      digest.update(Sha256.of(authorization));
+      digest.update(Sha256.of(pair.user() + ":" + pair.password()));
       try {
         if (session != null) {
           for (Certificate certificate : session.getPeerCertificates()) {
@@ -83,7 +88,8 @@ public final class HttpLogin implements AutoCloseable {
     }
   }
 
-  private record Checked(KafkaPrincipal principal, long sinceNanos) {}
+  private record Checked(
+      KafkaPrincipal principal, long sinceNanos, SharedBudget<String>.Claim place) {}
 
   private HttpLogin(
       ClientProof proof,
@@ -208,7 +214,8 @@ public final class HttpLogin implements AutoCloseable {
    */
   Optional<KafkaPrincipal> remembered(
       String authorization, @Nullable SSLSession session, InetAddress client) {
-    return Optional.ofNullable(checked.find(Attempt.of(authorization, session, client)))
+    return credentials(authorization)
+        .map(pair -> checked.get(Attempt.of(pair, session, client)))
         .map(Checked::principal);
   }
 
@@ -240,35 +247,48 @@ public final class HttpLogin implements AutoCloseable {
     if (!users.authenticates()) {
       return Optional.ofNullable(session).map(tls -> users.principal(tls, client));
     }
-    if (authorization == null || !authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+    Credentials pair = credentials(authorization).orElse(null);
+    if (pair == null) {
       return Optional.empty();
     }
-    Attempt key = Attempt.of(authorization, session, client);
-    Checked known = checked.find(key);
+    Attempt key = Attempt.of(pair, session, client);
+    Checked known = checked.get(key);
     if (known != null && clock.nanoTime() - known.sinceNanos() < REMEMBERED_NANOS) {
       return Optional.of(known.principal());
     }
     Optional<KafkaPrincipal> principal =
-        credentials(authorization.substring(BASIC.length()))
-            .flatMap(
-                pair ->
-                    PasswordLogin.check(
-                        users,
-                        pair.user(),
-                        pair.password(),
-                        client,
-                        users.encrypts() ? session : null,
-                        clock));
-    principal.ifPresentOrElse(
-        user -> checked.put(key, new Checked(user, clock.nanoTime())), () -> checked.remove(key));
+        PasswordLogin.check(
+            users, pair.user(), pair.password(), client, users.encrypts() ? session : null, clock);
+    principal.ifPresentOrElse(user -> remember(key, user), () -> release(checked.remove(key)));
     return principal;
+  }
+
+  private void remember(Attempt key, KafkaPrincipal user) {
+    SharedBudget<String>.Claim place = places.claim(user.toString(), 0, () -> forgetIfLost(key));
+    release(checked.put(key, new Checked(user, clock.nanoTime(), place)));
+    // Only now, so that the entry exists when its place is lost.
+    place.resize(1);
+  }
+
+  private void forgetIfLost(Attempt key) {
+    checked.computeIfPresent(key, (same, login) -> login.place().isLost() ? null : login);
+  }
+
+  private static void release(@Nullable Checked login) {
+    if (login != null) {
+      login.place().release();
+    }
   }
 
   private record Credentials(String user, String password) {}
 
-  private static Optional<Credentials> credentials(String base64) {
+  private static Optional<Credentials> credentials(@Nullable String authorization) {
+    if (authorization == null || !authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+      return Optional.empty();
+    }
     try {
-      String text = new String(Base64.getDecoder().decode(base64.trim()), StandardCharsets.UTF_8);
+      String base64 = authorization.substring(BASIC.length()).trim();
+      String text = new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
       int colon = text.indexOf(':');
       return colon < 1
           ? Optional.empty()

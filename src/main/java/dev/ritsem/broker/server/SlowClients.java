@@ -23,6 +23,9 @@ public final class SlowClients {
   private static final long LONG_TURN_NANOS = 5 * TURN_NANOS;
   private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** A turn also seems long if the whole JVM has stood still. */
+  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
   private final Clock clock;
   private final Map<String, Long> slowUntil = new ConcurrentHashMap<>();
   private final Map<ScheduledExecutorService, Turns> turns = new ConcurrentHashMap<>();
@@ -144,7 +147,7 @@ public final class SlowClients {
       turn.run();
       long end = clock.nanoTime();
       if (end - start > LONG_TURN_NANOS) {
-        pausedUntil = end + (end - start);
+        pausedUntil = end + Math.min(end - start, PAUSE_NANOS_MAX);
       }
     }
   }

@@ -24,4 +24,21 @@ class SlowClientsTest {
     channel.runPendingTasks();
     assertThat(next).isDone();
   }
+
+  /** A suspended machine, or a test that advances its clock, makes a turn look endless. */
+  @Test
+  void aPauseEndsAfterTwoSeconds() {
+    ManualClock clock = new ManualClock(0);
+    SlowClients slow = new SlowClients(clock);
+    EmbeddedChannel channel = new EmbeddedChannel();
+    channel.freezeTime();
+    slow.place(channel.eventLoop(), "alice").execute(() -> clock.advanceMs(60_000));
+    var next = CompletableFuture.runAsync(() -> {}, slow.place(channel.eventLoop(), "bob"));
+
+    channel.runPendingTasks();
+    channel.advanceTimeBy(2, TimeUnit.SECONDS);
+    channel.runPendingTasks();
+
+    assertThat(next).isDone();
+  }
 }

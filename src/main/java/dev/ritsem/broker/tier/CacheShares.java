@@ -3,7 +3,6 @@ package dev.ritsem.broker.tier;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -17,7 +16,7 @@ final class CacheShares {
   /** Ends every name, so that none is the prefix of another. */
   private static final char END = ' ';
 
-  private final Map<ByteBuffer, String> topics = new IdentityHashMap<>();
+  private final IdentityHashMap<ByteBuffer, String> topics = new IdentityHashMap<>();
   private final NavigableMap<String, Long> bytes = new TreeMap<>();
 
   void add(String topic, ByteBuffer memory) {
@@ -37,9 +36,9 @@ final class CacheShares {
   }
 
   /** Whether, where two names part, the prefix of the first topic holds more than the other's. */
-  boolean holdsMore(String topic, String other) {
-    String first = topic + END;
-    String second = other + END;
+  boolean holdsMore(String heavier, String lighter) {
+    String first = heavier + END;
+    String second = lighter + END;
     int length = Arrays.mismatch(first.toCharArray(), second.toCharArray()) + 1;
     return length > 0 && bytesOf(first.substring(0, length)) > bytesOf(second.substring(0, length));
   }

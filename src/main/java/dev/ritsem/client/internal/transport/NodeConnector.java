@@ -53,6 +53,8 @@ public record NodeConnector(BrokerClient brokers, BrokerId self, Clock nodeClock
   private record NodeTransport(
       BrokerClient brokers, BrokerId self, Set<CompletableFuture<ApiMessage>> open)
       implements Transport {
+    // Futures are equal only to themselves.
+    @SuppressWarnings("CollectionUndefinedEquality")
     @Override
     public CompletionStage<ApiMessage> send(
         BrokerAddress broker,

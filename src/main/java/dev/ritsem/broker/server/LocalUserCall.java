@@ -51,7 +51,12 @@ public final class LocalUserCall implements Connection, Reply {
     closeListeners.clear();
     listeners.forEach(Runnable::run);
     // Without effect if it was answered.
-    claim.add(OBJECT_BYTES + dataBytes());
+    claim.add(bytes());
+  }
+
+  /** What the call and its request take of the heap. */
+  public long bytes() {
+    return OBJECT_BYTES + dataBytes();
   }
 
   private long dataBytes() {

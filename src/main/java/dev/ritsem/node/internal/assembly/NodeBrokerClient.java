@@ -59,6 +59,15 @@ final class NodeBrokerClient implements BrokerClient {
     if (serving == null) {
       return CompletableFuture.failedFuture(new DisconnectException("This broker is starting"));
     }
+    try {
+      return sendHere(serving, api, request, highestVersion);
+    } catch (DisconnectException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+  }
+
+  private CompletionStage<ApiMessage> sendHere(
+      LocalBroker serving, ApiKeys api, ApiMessage request, short highestVersion) {
     CompletableFuture<ApiMessage> response = new CompletableFuture<>();
     Runnable abandon =
         serving.dispatchOwn(

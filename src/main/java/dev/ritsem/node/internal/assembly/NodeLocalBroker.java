@@ -1,6 +1,8 @@
 package dev.ritsem.node.internal.assembly;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.LocalUserCall;
@@ -11,9 +13,12 @@ import dev.ritsem.broker.server.RequestPayer;
 import dev.ritsem.client.internal.transport.LocalBroker;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -31,6 +36,8 @@ public final class NodeLocalBroker implements LocalBroker {
   private final RequestDispatcher dispatcher;
   private final List<InProcessConnection> connections;
   private final MemoryBudget memory;
+  private final Map<ScheduledExecutorService, FairExecutor> envelopeTurns =
+      new ConcurrentHashMap<>();
 
   /**
    * @param listenerName clients get the endpoints of this listener
@@ -73,7 +80,11 @@ public final class NodeLocalBroker implements LocalBroker {
             request,
             new LocalReply(api, reply),
             memory.transients());
-    run(call, api, version, clientId, request, call);
+    if (api == ApiKeys.ENVELOPE) {
+      runInTurn(call, version, clientId, request);
+    } else {
+      run(call, api, version, clientId, request, call);
+    }
     return () -> {
       try {
         call.eventLoop().execute(call::abandon);
@@ -81,6 +92,27 @@ public final class NodeLocalBroker implements LocalBroker {
         logger.debug("A {} request has ended with the node", api.name);
       }
     };
+  }
+
+  /**
+   * An envelope can contain any request, and its sender may have ended by now. So it is charged
+   * while it waits, and users take turns.
+   */
+  private void runInTurn(LocalUserCall call, short version, String clientId, ApiMessage request) {
+    SharedBudget<String>.Claim waiting = memory.transients().tryPin(call.account(), call.bytes());
+    if (waiting == null) {
+      throw new DisconnectException("This node has no memory for more requests of this user");
+    }
+    RequestContext context =
+        new RequestContext(call, ApiKeys.ENVELOPE, version, 0, clientId, false);
+    envelopeTurns
+        .computeIfAbsent(call.eventLoop(), loop -> FairExecutor.inOrder(loop, 1))
+        .place(call.account())
+        .execute(
+            () -> {
+              waiting.release();
+              dispatcher.dispatch(context, request, call);
+            });
   }
 
   private InProcessConnection connectionOf(String clientId) {

@@ -12,6 +12,7 @@ import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.RequestDispatcher;
 import dev.ritsem.broker.server.RequestHandler;
@@ -35,8 +36,10 @@ import dev.ritsem.wire.record.ValidatedBatches;
 import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.routing.RecordRequests;
 import dev.ritsem.wire.transport.BrokerAddress;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -44,11 +47,15 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -151,6 +158,43 @@ class NodeLocalBrokerTest {
     loop.runScheduled();
     assertThat(slowReads).isEqualTo(before);
     assertThat(memory.transients().used()).isZero();
+  }
+
+  @Test
+  void envelopesThatWaitForTheLoopAreChargedAndRefusedBeyondTheBudget() {
+    serve(ApiKeys.ENVELOPE, (request, context, reply) -> reply.send(new EnvelopeResponseData()));
+    List<CompletableFuture<ApiMessage>> flood =
+        Stream.generate(() -> queueEnvelope(MALLORY, VALUE_BYTES)).limit(1_000).toList();
+    CompletableFuture<ApiMessage> other = queueEnvelope(ADA, VALUE_BYTES);
+
+    long waiting = flood.stream().filter(response -> !response.isDone()).count();
+    assertThat(memory.transients().used())
+        .isBetween(waiting * VALUE_BYTES, memory.transients().limit());
+
+    loop.runTasks();
+    assertThat(other).isCompleted();
+    assertThat(memory.transients().used()).isZero();
+  }
+
+  @Test
+  void theEnvelopesOfOneUserDoNotHoldUpThoseOfAnother() {
+    List<String> served = new ArrayList<>();
+    serve(
+        ApiKeys.ENVELOPE, (request, context, reply) -> served.add(context.connection().account()));
+    for (String user : List.of(MALLORY, MALLORY, MALLORY, MALLORY, ADA)) {
+      var unused = queueEnvelope(user, 1);
+    }
+
+    loop.runTasks();
+
+    assertThat(served).containsExactly(MALLORY, ADA, MALLORY, MALLORY, MALLORY);
+  }
+
+  private CompletableFuture<ApiMessage> queueEnvelope(String user, int bytes) {
+    EnvelopeRequestData envelope =
+        new EnvelopeUser(SecurityUtils.parseKafkaPrincipal(user), InetAddress.getLoopbackAddress())
+            .addTo(new EnvelopeRequestData().setRequestData(ByteBuffer.allocate(bytes)));
+    return client.send(SELF, ApiKeys.ENVELOPE, envelope, (short) 0).toCompletableFuture();
   }
 
   private void readSlowly() {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class CoordinatorRuntime<
         E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>>
     implements Coordinators<Q, M> {
-  /** Timeout of a query to all state machines. */
+  /** Timeout of a query to all state machines, after which no further ones are asked. */
   private static final Duration COLLECT_LIMIT = Duration.ofSeconds(10);
 
   private final BrokerId self;

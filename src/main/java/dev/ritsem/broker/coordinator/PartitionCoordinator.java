@@ -408,7 +408,7 @@ final class PartitionCoordinator<
     return onRound(
         new Round<>(
             BACKGROUND,
-            machines.entityIds().iterator(),
+            machines.entityIds().stream().takeWhile(entityId -> query.isAwaited()).iterator(),
             entityId -> machines.query(entityId, query),
             () -> false,
             query::answered,

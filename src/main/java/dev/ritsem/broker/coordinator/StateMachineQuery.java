@@ -39,6 +39,11 @@ final class StateMachineQuery<M, T> {
     return done;
   }
 
+  /** False once the query has failed or timed out, so that the partitions stop working on it. */
+  boolean isAwaited() {
+    return !done.isDone();
+  }
+
   /** Another partition has to answer. */
   void expect() {
     open.incrementAndGet();

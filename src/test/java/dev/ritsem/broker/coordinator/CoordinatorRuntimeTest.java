@@ -848,6 +848,28 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void aQueryEndsWithItsTimeout() {
+    serve(1);
+    List<String> names = names("entity", 20);
+    names.forEach(name -> broker.tell(name, Action.ADD, 1).await());
+    CompletableFuture<CompletableFuture<?>> result = new CompletableFuture<>();
+    Queue<String> asked = new ConcurrentLinkedQueue<>();
+
+    result.complete(
+        broker
+            .runtime
+            .collect(
+                counter -> {
+                  result.join().completeExceptionally(new TimeoutException());
+                  return asked.add(counter.entityId());
+                })
+            .toCompletableFuture());
+
+    assertThat(entityIds()).containsAll(names);
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
   void slowTimersOfOneAccountLetThoseOfAnotherGoFirst() {
     serve(1);
     Queue<String> order = new ConcurrentLinkedQueue<>();

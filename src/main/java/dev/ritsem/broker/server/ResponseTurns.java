@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.Limiter;
@@ -15,7 +16,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * Limits how many responses coordinators and partitions build for one user at a time. Such a
  * response can be as large as the state that it describes, and is charged only when it is complete.
- * Other requests wait for their turn, charged as requests. Thread-safe.
+ * Other requests wait for their turn, charged as requests; if their connection is lost by then,
+ * they end without their handler. Thread-safe.
  */
 public final class ResponseTurns {
   private static final int AT_A_TIME = 2;
@@ -76,6 +78,9 @@ public final class ResponseTurns {
   private static <Q extends ApiMessage> void handle(
       RequestHandler<Q> handler, Q request, RequestContext context, Reply reply) {
     try {
+      if (context.connection().isLost()) {
+        throw new WireException(ErrorCode.REQUEST_TIMED_OUT, "The connection has closed");
+      }
       handler.handle(request, context, reply);
     } catch (WireException refusal) {
       RequestTask.guard(reply, () -> reply.send(KafkaRequests.refused(context, request, refusal)));

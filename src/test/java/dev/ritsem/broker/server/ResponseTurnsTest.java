@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
@@ -17,6 +20,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ResponseTurnsTest {
   private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -25,6 +30,15 @@ class ResponseTurnsTest {
 
   private record Client(String listenerName, ScheduledExecutorService eventLoop)
       implements Connection {}
+
+  private record Closable(
+      String listenerName, ScheduledExecutorService eventLoop, AtomicBoolean closed)
+      implements Connection {
+    @Override
+    public boolean isLost() {
+      return closed.get();
+    }
+  }
 
   private record Discarded(String account) implements Reply {
     @Override
@@ -85,6 +99,55 @@ class ResponseTurnsTest {
     }
 
     assertThat(inWork).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {
+        "OFFSET_FETCH",
+        "LIST_GROUPS",
+        "DESCRIBE_GROUPS",
+        "CONSUMER_GROUP_DESCRIBE",
+        "SHARE_GROUP_DESCRIBE",
+        "STREAMS_GROUP_DESCRIBE",
+        "DESCRIBE_SHARE_GROUP_OFFSETS",
+        "DESCRIBE_PRODUCERS",
+        "LIST_TRANSACTIONS",
+        "DESCRIBE_TRANSACTIONS"
+      })
+  void waitingRequestsOfAClosedConnectionEndWithoutTheirHandler(ApiKeys api) {
+    RequestHandler<?> handler = (request, context, reply) -> inWork.add(reply);
+    Map<ApiKeys, RequestHandler<?>> all = new EnumMap<>(Map.of(api, handler));
+    ResponseTurns.addTo(all);
+    Closable leaving = new Closable("PLAINTEXT", channel.eventLoop(), new AtomicBoolean());
+    List<CompletableFuture<ApiMessage>> replies = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      replies.add(start(requireNonNull(all.get(api)), api, leaving));
+    }
+    CompletableFuture<ApiMessage> ofOpenConnection =
+        start(requireNonNull(all.get(api)), api, new Client("PLAINTEXT", channel.eventLoop()));
+
+    leaving.closed().set(true);
+    inWork.get(0).send(api.messageType.newResponse());
+    channel.runPendingTasks();
+
+    assertThat(replies.subList(2, 5))
+        .allMatch(reply -> reply.isDone() && !reply.isCompletedExceptionally());
+    assertThat(inWork).hasSize(3);
+    inWork.get(2).send(api.messageType.newResponse());
+    assertThat(ofOpenConnection).isCompleted();
+  }
+
+  @SuppressWarnings("unchecked")
+  private static CompletableFuture<ApiMessage> start(
+      RequestHandler<?> handler, ApiKeys api, Connection client) {
+    CompletableFuture<ApiMessage> sent = new CompletableFuture<>();
+    ((RequestHandler<ApiMessage>) handler)
+        .handle(
+            api.messageType.newRequest(),
+            new RequestContext(client, api, api.latestVersion(), 0, null, false),
+            new HandlerCalls.FutureReply(sent, new AtomicLong()));
+    return sent;
   }
 
   @SuppressWarnings("unchecked")

@@ -5,6 +5,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent.LeadershipProbe;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent.TransactionChanged;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent.TransactionalIdRemoved;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionMetadata;
@@ -31,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests are decided in order, on top of records that may not be committed yet. So every
  * response, a refusal too, waits until these records are committed. If the result of an append is
- * unknown, or a final response rests on no append, the state is appended once more: a coordinator
- * that was replaced without noticing cannot append ({@link Confirmations}).
+ * unknown, the state is appended once more ({@link Confirmations}). A final response that rests on
+ * no append waits for a {@link LeadershipProbe}: a coordinator that was replaced without noticing
+ * cannot append.
  */
 public final class TransactionStateMachine
     implements CoordinatorStateMachine<TransactionEvent, TransactionRequest> {
@@ -91,9 +93,7 @@ public final class TransactionStateMachine
   @Override
   public void handle(
       TransactionRequest request, long nowMs, StateMachineOutput<TransactionEvent> output) {
-    if (confirmations.needsAppend()) {
-      ensureAppend(output);
-    }
+    rewriteIfInDoubt(output);
     try {
       if (request instanceof InitTransaction init) {
         markers.belongTo(init.reply().account());
@@ -390,9 +390,7 @@ public final class TransactionStateMachine
       // The completion was refused.
       complete(current, nowMs, output);
     } else if (!markers.arePending(output)) {
-      if (confirmations.needsAppend()) {
-        ensureAppend(output);
-      }
+      rewriteIfInDoubt(output);
       markers.sendMissing(current, nowMs, output);
     }
   }
@@ -415,11 +413,20 @@ public final class TransactionStateMachine
   }
 
   /**
-   * Appends the unchanged state unless an append is pending, so that responses wait for a commit.
+   * Makes responses wait for a commit. The state can have a megabyte, so a request that changes
+   * nothing appends only a probe.
    */
   private void ensureAppend(StateMachineOutput<TransactionEvent> output) {
-    TransactionMetadata current = logged;
+    rewriteIfInDoubt(output);
     if (!confirmations.isPending()) {
+      append(new LeadershipProbe(), output);
+    }
+  }
+
+  /** Appends the unchanged state if the result of the last append is unknown. */
+  private void rewriteIfInDoubt(StateMachineOutput<TransactionEvent> output) {
+    TransactionMetadata current = logged;
+    if (confirmations.needsAppend()) {
       append(
           current == null
               ? new TransactionalIdRemoved(transactionalId)
@@ -430,7 +437,11 @@ public final class TransactionStateMachine
 
   @Override
   public void replay(TransactionEvent event, long producerId) {
-    logged = event instanceof TransactionChanged changed ? changed.metadata() : null;
+    if (event instanceof TransactionChanged changed) {
+      logged = changed.metadata();
+    } else if (event instanceof TransactionalIdRemoved) {
+      logged = null;
+    }
   }
 
   @Override

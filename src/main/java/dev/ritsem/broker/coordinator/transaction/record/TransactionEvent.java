@@ -10,4 +10,15 @@ public sealed interface TransactionEvent {
 
   /** The tombstone of an unused transactional id. */
   record TransactionalIdRemoved(String transactionalId) implements TransactionEvent {}
+
+  /**
+   * A record without effect, whose commit proves that the coordinator still leads the partition. It
+   * is stored as the tombstone of the empty transactional id, which no producer can have.
+   */
+  record LeadershipProbe() implements TransactionEvent {
+    @Override
+    public String transactionalId() {
+      return "";
+    }
+  }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.transaction.record;
 
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.coordinator.CoordinatorEventFormat;
+import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent.LeadershipProbe;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent.TransactionChanged;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent.TransactionalIdRemoved;
 import dev.ritsem.wire.record.FieldReader;
@@ -117,9 +118,12 @@ public final class TransactionRecordFormat implements CoordinatorEventFormat<Tra
       return null;
     }
     String transactionalId = new FieldReader(key, false).string();
-    return value == null
-        ? new TransactionalIdRemoved(transactionalId)
-        : new TransactionChanged(transactionalId, metadata(value));
+    if (value != null) {
+      return new TransactionChanged(transactionalId, metadata(value));
+    }
+    return transactionalId.isEmpty()
+        ? new LeadershipProbe()
+        : new TransactionalIdRemoved(transactionalId);
   }
 
   private static TransactionMetadata metadata(ByteBuffer value) {

@@ -8,6 +8,8 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.config.LogSettings;
+import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerRegistered;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
@@ -21,6 +23,7 @@ import dev.ritsem.testing.Patience;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +95,27 @@ class DeletedTopicsTest {
       // Its recovery asks the snapshot store after any earlier request to remove snapshots.
       node.leader("staying", 0);
       assertThat(snapshots()).isOne();
+    }
+  }
+
+  @Test
+  void theTopicsOfAnOldImageDoNotProveThatTheMetadataAreIntact() {
+    leaveSnapshot();
+    List<Path> kept = snapshotFiles();
+    ClusterImage unregistered =
+        Leaders.cluster(ReplicationTestNode.CLUSTER_ID).apply(created(MOVED, "old"));
+
+    try (ReplicationTestNode node = start(Settings.defaults(), unregistered)) {
+      node.awaitReady();
+      node.publish(
+          new TopicDeleted(MOVED),
+          new BrokerRegistered(Objects.requireNonNull(BrokersImage.of(cluster()).find(SELF))));
+      node.awaitPublished();
+
+      node.publish(created(STAYING, "staying"));
+      // Its recovery asks the snapshot store after any earlier request to remove snapshots.
+      node.leader("staying", 0);
+      assertThat(snapshotFiles()).isEqualTo(kept);
     }
   }
 

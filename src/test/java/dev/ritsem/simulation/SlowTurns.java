@@ -189,7 +189,10 @@ final class SlowTurns implements Executor {
     if (isSubmittingFlush) {
       return Wait.FLUSH_OF_CLOSED_SEGMENTS;
     }
+    // LogTasks also gives turns to truncations and rebuilds, but not from this method.
     return callers.stream()
+        .filter(
+            frame -> !classOf(frame).equals("LogTasks") || frame.getMethodName().contains("turnOf"))
         .map(frame -> WAITS.get(classOf(frame)))
         .filter(Objects::nonNull)
         .findFirst()

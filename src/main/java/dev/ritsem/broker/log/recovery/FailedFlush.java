@@ -9,6 +9,7 @@ import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.Removal;
 import dev.ritsem.broker.log.manifest.OpenState;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ public final class FailedFlush {
   public static boolean noteIfPossible(Disk disk, Path directory, Throwable failure) {
     if (failure instanceof IOException
         && !(failure instanceof FileSystemException || failure instanceof CorruptFileException)
+        && !(failure instanceof InterruptedIOException)
         && !FileFaults.isPassing(failure)) {
       try {
         note(disk, directory);

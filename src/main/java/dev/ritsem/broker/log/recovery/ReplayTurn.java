@@ -5,6 +5,8 @@ import dev.ritsem.broker.log.disk.Disk;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * have expired, for which the memory budget charges nothing. So large replays take turns, and each
  * keeps its turn until it has dropped them. The disk of one may hang, so a replay in another log
  * directory waits for it for only two seconds. Those in the same log directory need the same disk,
- * and wait until it ends. For one thread, which may block.
+ * and wait until it ends, or fail if it is stuck. For one thread, which may block.
  */
 public final class ReplayTurn implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayTurn.class);
@@ -33,6 +35,12 @@ public final class ReplayTurn implements AutoCloseable {
    */
   private static final Duration LAPSE = Duration.ofSeconds(2);
 
+  /** A longer wait in a log directory is logged. */
+  private static final Duration NOTICE = Duration.ofSeconds(1);
+
+  /** Far above a replay of several segments. Waiters give up on one that takes longer. */
+  private static final Duration STUCK = Duration.ofMinutes(2);
+
   /** One for the process, like the heap. */
   static final Line PROCESS = new Line(LAPSE);
 
@@ -41,12 +49,23 @@ public final class ReplayTurn implements AutoCloseable {
     /** A replay joins the line only once it has the turn of its log directory. */
     private final Limiter<LogDirectoryKey> logDirectories = new Limiter<>();
 
+    /** The replays that have the turn of their log directory. */
+    private final Map<LogDirectoryKey, ReplayTurn> holders = new ConcurrentHashMap<>();
+
     private final Lock first = new ReentrantLock(/* fair= */ true);
     private final Duration lapse;
+    private final Duration notice;
+    private final Duration stuck;
     private volatile CountDownLatch endOfHolder = new CountDownLatch(0);
 
     Line(Duration lapse) {
+      this(lapse, NOTICE, STUCK);
+    }
+
+    Line(Duration lapse, Duration notice, Duration stuck) {
       this.lapse = lapse;
+      this.notice = notice;
+      this.stuck = stuck;
     }
 
     boolean isTaken() {
@@ -75,6 +94,9 @@ public final class ReplayTurn implements AutoCloseable {
   private boolean hasLogDirectory;
   private boolean wasTaken;
 
+  /** Set by the first replay that gives up on this one, so that later ones do not wait. */
+  private volatile boolean isStuck;
+
   /**
    * @param directory of the partition
    */
@@ -84,7 +106,11 @@ public final class ReplayTurn implements AutoCloseable {
     this.logDirectory = new LogDirectoryKey(disk, directory.getParent());
   }
 
-  /** Blocks until the replay may hold so many producers. */
+  /**
+   * Blocks until the replay may hold so many producers.
+   *
+   * @throws InterruptedIOException also if another replay of the log directory is stuck
+   */
   public void awaitFor(int producers) throws InterruptedIOException {
     if (producers > SMALL_PRODUCERS_MAX && !wasTaken) {
       try {
@@ -104,7 +130,7 @@ public final class ReplayTurn implements AutoCloseable {
     }
   }
 
-  private void awaitLogDirectory() throws InterruptedException {
+  private void awaitLogDirectory() throws InterruptedException, InterruptedIOException {
     if (hasLogDirectory) {
       return;
     }
@@ -112,14 +138,52 @@ public final class ReplayTurn implements AutoCloseable {
     Runnable admit = admitted::countDown;
     line.logDirectories.runWhenFree(logDirectory, PER_LOG_DIRECTORY, admit);
     try {
-      admitted.await();
+      awaitThoseAhead(admitted);
     } finally {
       hasLogDirectory = !line.logDirectories.withdraw(logDirectory, PER_LOG_DIRECTORY, admit);
+      if (hasLogDirectory) {
+        line.holders.put(logDirectory, this);
+      }
     }
+  }
+
+  private void awaitThoseAhead(CountDownLatch admitted)
+      throws InterruptedException, InterruptedIOException {
+    while (admitted.getCount() > 0) {
+      // Null for a moment between two holders.
+      ReplayTurn holder = line.holders.get(logDirectory);
+      if (holder == null) {
+        boolean unused = admitted.await(line.notice.toNanos(), TimeUnit.NANOSECONDS);
+      } else {
+        awaitEndOf(holder);
+      }
+    }
+  }
+
+  private void awaitEndOf(ReplayTurn holder) throws InterruptedException, InterruptedIOException {
+    if (!holder.isStuck) {
+      if (holder.end.await(line.notice.toNanos(), TimeUnit.NANOSECONDS)) {
+        return;
+      }
+      LOG.warn(
+          "{}: waiting to replay its producers until the replay of {} ends; only one of more than"
+              + " {} producers runs in a log directory",
+          directory,
+          holder.directory,
+          SMALL_PRODUCERS_MAX);
+      if (holder.end.await(line.stuck.toNanos(), TimeUnit.NANOSECONDS)) {
+        return;
+      }
+      holder.isStuck = true;
+    }
+    throw new InterruptedIOException(
+        "cannot replay its producers, because the replay of %s has not ended within %s s; check the disk"
+            .formatted(holder.directory, line.stuck.toSeconds()));
   }
 
   @Override
   public void close() {
+    line.holders.remove(logDirectory, this);
     end.countDown();
     if (hasLogDirectory) {
       hasLogDirectory = false;

@@ -30,6 +30,7 @@ import dev.ritsem.broker.log.repair.LogRepair;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.replica.FlushRounds;
 import dev.ritsem.broker.replication.replica.LogHome;
+import dev.ritsem.broker.replication.replica.ReplayThreads;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaState;
 import dev.ritsem.broker.replication.replica.ReplicaState.Leader;
@@ -72,6 +73,7 @@ final class ReplicaDirectory implements LogHome {
   private final PrefixExecutor reads;
 
   private final FlushRounds flushes = new FlushRounds();
+  private final ReplayThreads replays = new ReplayThreads();
   private final DiskReserve reserve = new DiskReserve();
   private final BoundedLog deletions;
 
@@ -670,6 +672,11 @@ final class ReplicaDirectory implements LogHome {
   @Override
   public FlushRounds flushes() {
     return flushes;
+  }
+
+  @Override
+  public ReplayThreads replays() {
+    return replays;
   }
 
   @Override

@@ -36,6 +36,9 @@ public interface LogHome {
   /** Runs the flushes for which appends wait, and those of closed segments. */
   FlushRounds flushes();
 
+  /** Runs truncations and index rebuilds. */
+  ReplayThreads replays();
+
   /** The free space of the disk. */
   DiskReserve reserve();
 

@@ -130,9 +130,15 @@ final class LogTasks {
   }
 
   private Executor executorOf(Task task, Log log) {
-    return task == Task.FLUSH && flushesInRound(log)
-        ? flush -> home.flushes().execute(flush, blockingIo, owner.getExecutionContext())
-        : blockingIo;
+    return switch (task) {
+      case TRUNCATION -> home.replays().truncations(log.id().topic(), blockingIo);
+      case INDEX_REBUILD -> home.replays().rebuilds(log.id().topic(), blockingIo);
+      case FLUSH ->
+          flushesInRound(log)
+              ? flush -> home.flushes().execute(flush, blockingIo, owner.getExecutionContext())
+              : blockingIo;
+      case REPAIR, CLOSE, DELETE -> blockingIo;
+    };
   }
 
   /** Appends may wait for the flush. But closed segments can be many, and all logs would wait. */

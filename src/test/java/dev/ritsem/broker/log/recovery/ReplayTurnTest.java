@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.testing.CapturedLog;
+import dev.ritsem.testing.Patience;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -105,6 +107,58 @@ class ReplayTurnTest {
     assertThat(second.task).isNotDone();
     holder.close();
     second.awaitTurn();
+  }
+
+  @Test
+  void aLongWaitSaysWhatItIsFor() throws Exception {
+    ReplayTurn.Line line = new ReplayTurn.Line(Duration.ZERO, Duration.ZERO, Duration.ofDays(1));
+    Disk disk = new SimulatedDisk();
+    ReplayTurn slow = new ReplayTurn(line, disk, Path.of("/one/a-0"));
+    slow.awaitFor(MANY);
+
+    try (CapturedLog log = new CapturedLog(ReplayTurn.class.getName())) {
+      Waiter waiter = new Waiter(new ReplayTurn(line, disk, Path.of("/one/b-0")));
+      try {
+        Patience.await("the wait is logged", () -> !log.lines().isEmpty());
+      } finally {
+        slow.close();
+      }
+      waiter.awaitTurn();
+      assertThat(log.lines()).singleElement().asString().contains("/one/b-0", "/one/a-0");
+    }
+  }
+
+  @Test
+  void waitersGiveUpOnAStuckReplayUntilItEnds() throws Exception {
+    Duration stuckAfter = Duration.ofMillis(50);
+    ReplayTurn.Line line = new ReplayTurn.Line(Duration.ZERO, Duration.ZERO, stuckAfter);
+    Disk disk = new SimulatedDisk();
+    ReplayTurn stuck = new ReplayTurn(line, disk, Path.of("/one/a-0"));
+    stuck.awaitFor(MANY);
+
+    try (CapturedLog log = new CapturedLog(ReplayTurn.class.getName())) {
+      for (int i = 0; i < 3; i++) {
+        try (ReplayTurn turn = new ReplayTurn(line, disk, Path.of("/one/b-" + i))) {
+          assertThatThrownBy(new Waiter(turn)::awaitTurn)
+              .hasCauseInstanceOf(InterruptedIOException.class)
+              .hasMessageContaining("/one/a-0");
+        }
+      }
+      assertThat(log.lines()).as("only the first one waits").hasSize(1);
+    }
+
+    stuck.close();
+    new Waiter(new ReplayTurn(line, disk, Path.of("/one/b-0"))).awaitTurn();
+  }
+
+  @Test
+  void givingUpIsNotAFailedFlush() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    disk.createDirectories(DIRECTORY);
+
+    FailedFlush.noteIfPossible(disk, DIRECTORY, new InterruptedIOException());
+
+    assertThat(disk.files()).isEmpty();
   }
 
   private static ReplayTurn onOwnDisk(ReplayTurn.Line line) {

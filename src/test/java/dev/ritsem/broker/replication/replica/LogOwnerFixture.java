@@ -63,6 +63,7 @@ abstract class LogOwnerFixture {
   final Map<ReplicaHandle, ActorRef<LogOwnerCommand>> owners = new HashMap<>();
   final AtomicInteger checkpointsLowered = new AtomicInteger();
   FlushRounds flushes = new FlushRounds();
+  ReplayThreads replays = new ReplayThreads();
   TestProbe<ReplicaEntity.Command> parent;
 
   /** Gets the manifests for which the actor does not wait, in place of the parent. */
@@ -86,7 +87,7 @@ abstract class LogOwnerFixture {
     return new ReplicaHandle(
         ID,
         config,
-        new TestHome(opening, checkpointsLowered::incrementAndGet, flushes),
+        new TestHome(opening, checkpointsLowered::incrementAndGet, flushes, replays),
         LeadershipLease.ALWAYS,
         BrokerTopicMetrics.ofAllTopics());
   }

@@ -14,10 +14,13 @@ import org.slf4j.LoggerFactory;
 
 /** A home that has one log, opened by the test. */
 public record TestHome(
-    @Nullable CompletionStage<Log> log, Runnable lowerCheckpoints, FlushRounds flushes)
+    @Nullable CompletionStage<Log> log,
+    Runnable lowerCheckpoints,
+    FlushRounds flushes,
+    ReplayThreads replays)
     implements LogHome {
   public TestHome(@Nullable CompletionStage<Log> log) {
-    this(log, () -> {}, new FlushRounds());
+    this(log, () -> {}, new FlushRounds(), new ReplayThreads());
   }
 
   @Override

@@ -174,11 +174,16 @@ public final class ReplayTurn implements AutoCloseable {
       if (holder.end.await(line.stuck.toNanos(), TimeUnit.NANOSECONDS)) {
         return;
       }
-      holder.isStuck = true;
+      holder.markStuck();
     }
     throw new InterruptedIOException(
         "cannot replay its producers, because the replay of %s has not ended within %s s; check the disk"
             .formatted(holder.directory, line.stuck.toSeconds()));
+  }
+
+  /** Makes the other large replays of the log directory fail until this one ends. */
+  void markStuck() {
+    isStuck = true;
   }
 
   @Override

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replay on a hung disk does not hold back the others for long. */
@@ -149,6 +151,29 @@ class ReplayTurnTest {
 
     stuck.close();
     new Waiter(new ReplayTurn(line, disk, Path.of("/one/b-0"))).awaitTurn();
+  }
+
+  @Test
+  @Tag("pre-merge")
+  void aQueueThatMovesMayTakeLongerThanTheLimit() throws Exception {
+    ReplayTurn.Line line = new ReplayTurn.Line(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(2));
+    Disk disk = new SimulatedDisk();
+    ReplayTurn[] turns = new ReplayTurn[26];
+    Waiter[] waiters = new Waiter[turns.length];
+    for (int i = 0; i < turns.length; i++) {
+      turns[i] = new ReplayTurn(line, disk, Path.of("/one/a-" + i));
+      waiters[i] = new Waiter(turns[i]);
+    }
+    Waiter last = waiters[turns.length - 1];
+
+    for (int i = 0; i < turns.length - 1; i++) {
+      waiters[i].awaitTurn();
+      assertThatThrownBy(() -> last.task.get(100, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      turns[i].close();
+    }
+
+    last.awaitTurn();
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server;
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,7 +55,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients that hold memory, before and after they have authenticated, and those beside them. */
 @Timeout(120)
@@ -65,12 +67,15 @@ class UnauthenticatedClientsTest {
 
   private static final int UNAUTHENTICATED_BYTES = MEMORY_BYTES / 8;
 
-  /** Above the default, which lifts the limits of the mechanisms. */
-  private static final int LOGIN_BYTES_MAX = 524_289;
+  /** One above the default, which lifts the limits of the mechanisms. */
+  private static final String RAISED = "524289";
 
   private final EventLoops loops = EventLoops.of(2);
   private final List<RawClient> clients = new ArrayList<>();
   private @Nullable SocketServer started;
+
+  /** Null for the default of sasl.server.max.receive.size. */
+  private @Nullable String receiveSize;
 
   /** Checks passwords. */
   private Executor checks = Runnable::run;
@@ -88,8 +93,8 @@ class UnauthenticatedClientsTest {
 
   private void start(Clock clock, int requestBudgetBytes, int memoryBudgetBytes)
       throws IOException {
-    Settings settings =
-        NodeSettings.of(
+    Map<String, String> given =
+        new HashMap<>(
             Map.of(
                 "listeners",
                 "SASL_PLAINTEXT://127.0.0.1:0",
@@ -98,14 +103,16 @@ class UnauthenticatedClientsTest {
                 "listener.name.sasl_plaintext.plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required"
                     + " user_alice=\"secret\" user_bob=\"secret\";",
-                "sasl.server.max.receive.size",
-                String.valueOf(LOGIN_BYTES_MAX),
                 "connections.max.reauth.ms",
                 "86400000",
                 "connections.max.idle.ms",
                 "-1",
                 "queued.max.request.bytes",
                 String.valueOf(requestBudgetBytes)));
+    if (receiveSize != null) {
+      given.put("sasl.server.max.receive.size", receiveSize);
+    }
+    Settings settings = NodeSettings.of(given);
     SocketServer server =
         new SocketServer(
             SocketServerSettings.of(settings), loops, new MemoryBudget(memoryBudgetBytes), clock);
@@ -177,9 +184,14 @@ class UnauthenticatedClientsTest {
     return client;
   }
 
-  private RawClient login(String user) throws IOException {
+  private RawClient choose(String mechanism) throws IOException {
     RawClient client = connect();
-    client.ask(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+    client.ask(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism(mechanism));
+    return client;
+  }
+
+  private RawClient login(String user) throws IOException {
+    RawClient client = choose("PLAIN");
     byte[] password = ("\0" + user + "\0secret").getBytes(StandardCharsets.UTF_8);
     SaslAuthenticateResponseData response =
         (SaslAuthenticateResponseData)
@@ -316,7 +328,22 @@ class UnauthenticatedClientsTest {
   }
 
   @Test
+  void whatScramKeepsOfManyFirstMessagesIsCharged() throws IOException {
+    start(SystemClock.INSTANCE);
+    // Without their messages, twice as many would fit.
+    for (int i = 0; i < 32; i++) {
+      RawClient greedy = beginScram(2_000);
+      var unused = catchIOException(() -> greedy.receive(ApiKeys.SASL_AUTHENTICATE, 1));
+    }
+
+    await("half are closed", () -> server().counters().connectionsClosedFaulty() >= 15);
+    assertThat(server().connectionCount()).isGreaterThan(10);
+    assertServed(login("bob"));
+  }
+
+  @Test
   void whatScramKeepsOfAFirstMessageIsCharged() throws IOException {
+    receiveSize = RAISED;
     start(SystemClock.INSTANCE);
     RawClient modest = beginScram(30);
     RawClient greedy = beginScram(200_000);
@@ -329,9 +356,7 @@ class UnauthenticatedClientsTest {
   }
 
   private RawClient beginScram(int nonceBytes) throws IOException {
-    RawClient client = connect();
-    client.ask(
-        ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-256"));
+    RawClient client = choose("SCRAM-SHA-256");
     byte[] first = ("n,,n=anyone,r=" + "x".repeat(nonceBytes)).getBytes(StandardCharsets.UTF_8);
     client.send(
         ApiKeys.SASL_AUTHENTICATE, 1, new SaslAuthenticateRequestData().setAuthBytes(first));
@@ -339,8 +364,10 @@ class UnauthenticatedClientsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void aSecondLoginHasTheSizeLimitOfTheFirst(int version) throws IOException {
+  @CsvSource({"0, 524289, 524289", "1, 524289, 524289"})
+  void aSecondLoginHasTheSizeLimitOfTheFirst(int version, @Nullable String setting, int bytesMax)
+      throws IOException {
+    receiveSize = setting;
     start(SystemClock.INSTANCE);
     RawClient user = login("alice");
     user.send(ApiKeys.METADATA, 12, largerThanALogin());
@@ -349,11 +376,15 @@ class UnauthenticatedClientsTest {
     user.receive(ApiKeys.METADATA, 12);
     user.receive(ApiKeys.SASL_HANDSHAKE, version);
 
-    try (CapturedLog log = new CapturedLog(SocketServer.class.getName())) {
-      user.sendBytes(part(LOGIN_BYTES_MAX + 1, Integer.BYTES));
+    assertRefusedByLength(user, bytesMax);
+  }
 
-      assertThat(user.isClosedByServer()).isTrue();
-      assertThat(log.lines()).anyMatch(line -> line.contains("the maximum is " + LOGIN_BYTES_MAX));
+  private static void assertRefusedByLength(RawClient client, int bytesMax) throws IOException {
+    try (CapturedLog log = new CapturedLog(SocketServer.class.getName())) {
+      client.sendBytes(part(bytesMax + 1, Integer.BYTES));
+
+      assertThat(client.isClosedByServer()).isTrue();
+      assertThat(log.lines()).anyMatch(line -> line.contains("the maximum is " + bytesMax));
     }
   }
 
@@ -399,18 +430,26 @@ class UnauthenticatedClientsTest {
     }
   }
 
-  @Test
-  void halfRequestsBeforeTheLoginLeaveRoomForOthers() throws Exception {
+  @ParameterizedTest
+  @CsvSource({", 100000", RAISED + ", 500000"})
+  void halfRequestsBeforeTheLoginLeaveRoomForOthers(@Nullable String setting, int frameBytes)
+      throws Exception {
+    receiveSize = setting;
     start(SystemClock.INSTANCE);
     RawClient user = login("alice");
     List<RawClient> unauthenticated = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      RawClient anonymous = connect();
-      unauthenticated.add(anonymous);
-      anonymous.sendBytes(part(500_000, 70_000));
+      unauthenticated.add(choose("PLAIN"));
     }
+    try (CapturedLog log = new CapturedLog(SocketServer.class.getName())) {
+      for (RawClient anonymous : unauthenticated) {
+        // The node may close the connection before all is sent.
+        var unused = catchIOException(() -> anonymous.sendBytes(part(frameBytes, 70_000)));
+      }
 
-    unauthenticated.get(0).awaitClose();
+      unauthenticated.get(0).awaitClose();
+      assertThat(log.lines()).anyMatch(line -> line.contains("too many unauthenticated"));
+    }
     assertServed(user);
     assertServed(login("bob"));
     await("little is left of it", () -> server().requestBytes() <= UNAUTHENTICATED_BYTES);
@@ -431,21 +470,22 @@ class UnauthenticatedClientsTest {
     await("64 unauthenticated clients and two users", () -> server().connectionCount() <= 66);
   }
 
-  @Test
-  void passwordsOfClientsThatHaveGoneTakeNoMemory() throws Exception {
+  @ParameterizedTest
+  @CsvSource({", 65536, 13", RAISED + ", 200000, 18"})
+  void passwordsOfClientsThatHaveGoneTakeNoMemory(
+      @Nullable String setting, int passwordBytes, int closed) throws Exception {
+    receiveSize = setting;
     ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     checks = waiting::add;
     start(SystemClock.INSTANCE);
-    byte[] password = new byte[200_000];
+    byte[] password = new byte[passwordBytes];
     for (int i = 0; i < 20; i++) {
-      RawClient anonymous = connect();
-      anonymous.ask(
-          ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+      RawClient anonymous = choose("PLAIN");
       anonymous.send(
           ApiKeys.SASL_AUTHENTICATE, 1, new SaslAuthenticateRequestData().setAuthBytes(password));
     }
 
-    await("most are closed", () -> server().counters().connectionsClosedFaulty() >= 18);
+    await("most are closed", () -> server().counters().connectionsClosedFaulty() >= closed);
     await("their bytes are released", () -> server().requestBytes() <= UNAUTHENTICATED_BYTES);
     assertThat(waiting).as("one check is due").hasSize(1);
   }

@@ -3,7 +3,6 @@ package dev.ritsem.broker.server;
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchIOException;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
@@ -53,7 +52,9 @@ class TlsMemoryTest {
   private static final Duration STOP = Duration.ofSeconds(5);
   private static final Map<String, String> JDK_ENGINE = Map.of("ssl.provider", "SunJSSE");
 
-  /** Ten connections fit, unless they have large certificates. */
+  private static final int CONNECTION_BYTES = 16_384;
+
+  /** For the connections of known clients. */
   private static final int MEMORY_BYTES = 300_000;
 
   /** One handshake with a large certificate fits, or two with a huge hello. */
@@ -88,6 +89,10 @@ class TlsMemoryTest {
   void stop() throws IOException {
     server().stop(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
     loops.close(STOP).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    closeClients();
+  }
+
+  private void closeClients() throws IOException {
     for (SSLSocket client : clients) {
       client.close();
     }
@@ -100,22 +105,38 @@ class TlsMemoryTest {
   @ValueSource(strings = {"SSL", "SASL_SSL"})
   void certificatesAreCharged(String protocol) throws Exception {
     start(protocol, Map.of());
-    for (int i = 0; i < 10; i++) {
-      ask(connect(usual));
-    }
+    SSLSocket modest = connect(usual);
+    ask(modest);
+    int all = 1 + fillUp(protocol);
+    await("all are connected", () -> server().connectionCount() == all);
+    ask(modest);
     assertThat(server().counters().connectionsClosedFaulty()).isZero();
-    for (SSLSocket client : clients) {
-      client.close();
-    }
+    closeClients();
     await("all have gone", () -> server().connectionCount() == 0);
 
-    for (int i = 0; i < 10 && server().counters().connectionsClosedFaulty() == 0; i++) {
-      SSLSocket client = connect(large);
-      // The handshake fails if its own connection is the one that is closed.
-      var unused = catchIOException(() -> ask(client));
-    }
+    // Its handshake comes first: an unfinished one is charged far more than a certificate.
+    ask(connect(large));
+    assertThat(server().counters().connectionsClosedFaulty()).isZero();
+    fillUp(protocol);
 
     await("some are closed", () -> server().counters().connectionsClosedFaulty() > 0);
+  }
+
+  /**
+   * Adds connections to the first one until 36 to 52 KB of its budget are left. That is more than
+   * the bytes of the large certificate, and less than its parsed size.
+   */
+  private int fillUp(String protocol) throws Exception {
+    boolean isKnown = protocol.equals("SSL");
+    int more = ((isKnown ? MEMORY_BYTES : BEFORE_LOGIN_BYTES) - 36_000) / CONNECTION_BYTES - 1;
+    for (int i = 0; i < more; i++) {
+      if (isKnown) {
+        ask(connect(usual));
+      } else {
+        unencrypted.add(new Socket(InetAddress.getLoopbackAddress(), server().port("TLS")));
+      }
+    }
+    return more;
   }
 
   @Test

@@ -48,6 +48,13 @@ public final class SaslExchange {
    */
   private static final long HELD_BYTES_PER_BYTE = 24;
 
+  /**
+   * A request without the mechanism's message: the longest client ID has 32 KB, and the rest is for
+   * other fields. Client IDs are usually short, so a message that is too long by less than this is
+   * still read, and its client gets an error that says so.
+   */
+  private static final int OTHER_FIELDS_BYTES_MAX = 40_960;
+
   private final ListenerSecurity security;
   private final InetAddress client;
   private final Supplier<Optional<SSLSession>> tls;
@@ -132,6 +139,12 @@ public final class SaslExchange {
   /** Whether the next frame is a message of the mechanism, and no request. */
   public boolean expectsRawMessage() {
     return state == State.AUTHENTICATING && raw;
+  }
+
+  /** The length of the longest frame that can be valid next, unless the client is authenticated. */
+  public long frameBytesMax() {
+    long messageBytes = isAuthenticating() && mechanism != null ? mechanism.messageBytesMax() : 0;
+    return expectsRawMessage() ? messageBytes : messageBytes + OTHER_FIELDS_BYTES_MAX;
   }
 
   /**

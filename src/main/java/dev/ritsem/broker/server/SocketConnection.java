@@ -168,9 +168,10 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   void open(@Nullable ChannelHandler encryption, @Nullable ListenerSecurity security) {
     InetAddress client = remoteAddress();
     if (security != null && client != null) {
-      authentication.require(
-          security.newExchange(client, () -> TlsNegotiation.sessionOf(channel), parts.clock()));
-      connection.allowFrames(settings.saslRequestBytesMax());
+      SaslExchange sasl =
+          security.newExchange(client, () -> TlsNegotiation.sessionOf(channel), parts.clock());
+      authentication.require(sasl);
+      limitFrames(sasl);
     }
     connection.attach(channel, encryption);
     memory.ofUnauthenticated(
@@ -232,8 +233,14 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     if (sasl.isAuthenticated()) {
       authenticated(sasl.principal());
     }
+    limitFrames(sasl);
+  }
+
+  private void limitFrames(SaslExchange sasl) {
     connection.allowFrames(
-        sasl.isAuthenticated() ? settings.requestBytesMax() : settings.saslRequestBytesMax());
+        sasl.isAuthenticated()
+            ? settings.requestBytesMax()
+            : (int) Math.min(settings.saslRequestBytesMax(), sasl.frameBytesMax()));
   }
 
   /** The client has proved who it is, for the first time or again. */

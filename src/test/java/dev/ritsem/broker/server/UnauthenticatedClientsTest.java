@@ -364,7 +364,7 @@ class UnauthenticatedClientsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 524289, 524289", "1, 524289, 524289"})
+  @CsvSource({"0,, 65536", "1,, 106496", "0, 524289, 524289", "1, 524289, 524289"})
   void aSecondLoginHasTheSizeLimitOfTheFirst(int version, @Nullable String setting, int bytesMax)
       throws IOException {
     receiveSize = setting;
@@ -377,6 +377,25 @@ class UnauthenticatedClientsTest {
     user.receive(ApiKeys.SASL_HANDSHAKE, version);
 
     assertRefusedByLength(user, bytesMax);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    ",, 40960",
+    "SCRAM-SHA-256,, 43008",
+    "PLAIN,, 106496",
+    ", 1000, 1000",
+    "PLAIN, 100000, 100000",
+    ", 524289, 40960",
+    "SCRAM-SHA-256, 524289, 524289",
+    "PLAIN, 2147483647, 2147483647"
+  })
+  void aFrameThatCannotBeValidBeforeTheLoginIsNotRead(
+      @Nullable String mechanism, @Nullable String setting, int bytesMax) throws IOException {
+    receiveSize = setting;
+    start(SystemClock.INSTANCE);
+
+    assertRefusedByLength(mechanism == null ? connect() : choose(mechanism), bytesMax);
   }
 
   private static void assertRefusedByLength(RawClient client, int bytesMax) throws IOException {

@@ -94,16 +94,36 @@ class RequestsBeforeLoginTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PLAIN, 65536", "SCRAM-SHA-256, 2048"})
-  void longMessagesAreNotParsed(String mechanism, int bytesMax) throws IOException {
+  @CsvSource({
+    "PLAIN, 65536, 1",
+    "PLAIN, 65536, 40000",
+    "SCRAM-SHA-256, 2048, 1",
+    "SCRAM-SHA-256, 2048, 40000"
+  })
+  void longMessagesAreNotParsed(String mechanism, int bytesMax, int excess) throws IOException {
     try (RawClient client = node.connect()) {
       client.ask(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism(mechanism));
 
       ApiMessage response =
-          client.ask(ApiKeys.SASL_AUTHENTICATE, 2, password().setAuthBytes(new byte[bytesMax + 1]));
+          client.ask(
+              ApiKeys.SASL_AUTHENTICATE, 2, password().setAuthBytes(new byte[bytesMax + excess]));
 
       assertThat(((SaslAuthenticateResponseData) response).errorMessage())
           .endsWith("the maximum is " + bytesMax);
+    }
+  }
+
+  @Test
+  void theLongestMessageFitsBesideTheLongestClientId() throws IOException {
+    try (RawClient client = node.connect()) {
+      ask(client, ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+      byte[] wrong = ("\0alice\0" + "x".repeat(65_536 - 7)).getBytes(StandardCharsets.UTF_8);
+
+      ApiMessage response =
+          ask(client, ApiKeys.SASL_AUTHENTICATE, 2, withTags(20, password().setAuthBytes(wrong)));
+
+      assertThat(((SaslAuthenticateResponseData) response).errorMessage())
+          .endsWith("Invalid username or password");
     }
   }
 

@@ -104,7 +104,8 @@ class TlsMemoryTest {
   @ParameterizedTest
   @ValueSource(strings = {"SSL", "SASL_SSL"})
   void certificatesAreCharged(String protocol) throws Exception {
-    start(protocol, Map.of());
+    // The clock stands still, because the time limit of a login also closes connections.
+    start(protocol, Map.of(), new ManualClock(0), () -> {});
     SSLSocket modest = connect(usual);
     ask(modest);
     int all = 1 + fillUp(protocol);

@@ -329,7 +329,7 @@ class UnauthenticatedClientsTest {
 
   @Test
   void whatScramKeepsOfManyFirstMessagesIsCharged() throws IOException {
-    start(SystemClock.INSTANCE);
+    start(new ManualClock(0));
     // Without their messages, twice as many would fit.
     for (int i = 0; i < 32; i++) {
       RawClient greedy = beginScram(2_000);
@@ -496,7 +496,7 @@ class UnauthenticatedClientsTest {
     receiveSize = setting;
     ConcurrentLinkedQueue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     checks = waiting::add;
-    start(SystemClock.INSTANCE);
+    start(new ManualClock(0));
     byte[] password = new byte[passwordBytes];
     for (int i = 0; i < 20; i++) {
       RawClient anonymous = choose("PLAIN");

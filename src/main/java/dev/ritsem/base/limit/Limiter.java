@@ -1,11 +1,12 @@
 package dev.ritsem.base.limit;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -21,8 +22,8 @@ public final class Limiter<K> {
   /** Contains no zeros. Guarded by this, like all fields. */
   private final Map<K, Long> held = new HashMap<>();
 
-  /** Contains no empty queues. */
-  private final Map<K, Queue<Waiting>> waiting = new HashMap<>();
+  /** Contains no empty queues. They are linked sets, so that thousands can withdraw quickly. */
+  private final Map<K, Set<Waiting>> waiting = new HashMap<>();
 
   private long total;
 
@@ -67,7 +68,8 @@ public final class Limiter<K> {
   /**
    * The same for a caller that may give up: see {@link #withdraw}.
    *
-   * @param admit runs once the unit is acquired, on this thread or on the one that releases a unit
+   * @param admit runs once the unit is acquired, on this thread or on the one that releases a unit.
+   *     Each waiting call needs its own
    */
   public void runWhenFree(K owner, long ownerLimit, Runnable admit) {
     synchronized (this) {
@@ -81,7 +83,7 @@ public final class Limiter<K> {
 
   /** Ends the wait of {@link #runWhenFree}. Returns false if the unit has been acquired. */
   public synchronized boolean withdraw(K owner, long ownerLimit, Runnable admit) {
-    Queue<Waiting> queue = waiting.get(owner);
+    Set<Waiting> queue = waiting.get(owner);
     if (queue == null || !queue.remove(new Waiting(ownerLimit, admit))) {
       return false;
     }
@@ -92,7 +94,9 @@ public final class Limiter<K> {
   }
 
   private synchronized void enqueue(K owner, long ownerLimit, Runnable admit) {
-    waiting.computeIfAbsent(owner, first -> new ArrayDeque<>()).add(new Waiting(ownerLimit, admit));
+    waiting
+        .computeIfAbsent(owner, first -> new LinkedHashSet<>())
+        .add(new Waiting(ownerLimit, admit));
   }
 
   /** Releases an amount that the owner has acquired. */
@@ -100,13 +104,17 @@ public final class Limiter<K> {
     List<Runnable> admitted = new ArrayList<>(0);
     synchronized (this) {
       acquire(owner, -amount);
-      Queue<Waiting> queue = waiting.get(owner);
+      Set<Waiting> queue = waiting.get(owner);
       if (queue == null) {
         return;
       }
-      while (!queue.isEmpty()
-          && tryAcquire(owner, 1, Long.MAX_VALUE, queue.element().ownerLimit())) {
-        admitted.add(queue.remove().admit());
+      for (Iterator<Waiting> inOrder = queue.iterator(); inOrder.hasNext(); ) {
+        Waiting first = inOrder.next();
+        if (!tryAcquire(owner, 1, Long.MAX_VALUE, first.ownerLimit())) {
+          break;
+        }
+        inOrder.remove();
+        admitted.add(first.admit());
       }
       if (queue.isEmpty()) {
         waiting.remove(owner);

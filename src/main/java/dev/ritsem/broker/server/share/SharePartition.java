@@ -84,6 +84,7 @@ public final class SharePartition {
   private final int leaderEpoch;
   private final long createdNanos;
   private final SharePartitions.Parts parts;
+  private final ShareStateTurns turns;
 
   /** Forgets this object, because its state is not valid or not needed any more. */
   private final Consumer<SharePartition> forget;
@@ -101,8 +102,8 @@ public final class SharePartition {
 
   private boolean wasLoaded;
 
-  /** Ends the wait of the last step of the loading for its turn. */
-  private Waiter loading = () -> {};
+  /** Ends the wait for a turn: of the last step of the loading, or of a repeated write. */
+  private Waiter queued = () -> {};
 
   /** Whether the start offset is stored, so that records may be delivered. */
   private boolean isReady;
@@ -133,6 +134,7 @@ public final class SharePartition {
       Partition partition,
       String account,
       SharePartitions.Parts parts,
+      ShareStateTurns turns,
       Consumer<SharePartition> forget) {
     this.key = key;
     this.partition = partition;
@@ -140,6 +142,7 @@ public final class SharePartition {
     this.groupIdBytes = HeapSize.of(key.groupId());
     this.leaderEpoch = partition.view().leaderEpoch();
     this.parts = parts;
+    this.turns = turns;
     this.forget = forget;
     this.memory =
         parts
@@ -217,6 +220,10 @@ public final class SharePartition {
   // Loading.
 
   void load() {
+    load(/* failures= */ 0);
+  }
+
+  private void load(int failures) {
     if (hasFailedToLoad()) {
       return;
     }
@@ -227,41 +234,56 @@ public final class SharePartition {
     LogView log = partition.view().log();
     CompletableFuture<Void> opening = log == null ? null : log.opening(log.logStartOffset());
     if (opening != null) {
-      Callbacks.logFailure(opening.thenRunAsync(this::load, this::loadInTurn));
+      Callbacks.logFailure(opening.thenRunAsync(() -> load(failures), this::loadInTurn));
       return;
     }
+    callInTurn(failures == 0 ? 0 : BACKOFF.pauseMs(failures), endTurn -> read(failures, endTurn));
+  }
+
+  private void read(int failures, Runnable endTurn) {
+    CompletionStage<ShareState> state = parts.persister().read(key, leaderEpoch, account);
     Callbacks.onComplete(
-        parts
-            .persister()
-            .read(key, leaderEpoch, account)
-            .thenComposeAsync(this::withStart, this::loadInTurn),
+        state.thenComposeAsync(this::withStart, this::loadInTurn),
         (loaded, fault) -> {
           if (loaded != null) {
             loaded(loaded);
           } else {
             ErrorCode error = SharePersister.errorOf(fault);
             if (SharePersister.isTemporary(error)) {
-              parts.timer().runIn(BACKOFF.pauseMs(1), this::load);
+              load(failures + 1);
             } else {
               fail(error);
             }
           }
         });
+    Callbacks.onSuccess(state, endTurn);
+  }
+
+  /** Queues a call to the coordinator. It is dropped at the end, when nothing is charged. */
+  private void callInTurn(long pauseMs, Consumer<Runnable> call) {
+    ShareStateTurns.Turn turn = turns.of(account, call);
+    if (cancelAtEnd(turn)) {
+      turn.queueAfter(pauseMs);
+    }
   }
 
   /** Queues the next step of the loading. It is dropped at the end, when nothing is charged. */
   private void loadInTurn(Runnable step) {
     FairExecutor.Place place = parts.blockingIo().place(account);
-    synchronized (this) {
-      if (failure != null) {
-        return;
-      }
-      loading = place::leave;
+    if (cancelAtEnd(place::leave)) {
+      place.execute(step);
     }
-    place.execute(step);
   }
 
-  /** Another object has replaced this one. */
+  /** Returns false if this object has ended already. */
+  private synchronized boolean cancelAtEnd(Waiter next) {
+    if (failure == null) {
+      queued = next;
+    }
+    return failure == null;
+  }
+
+  /** Another object has replaced this one, or no session is left that waits for it. */
   void stopLoading() {
     synchronized (this) {
       if (wasLoaded || failure != null) {
@@ -553,10 +575,10 @@ public final class SharePartition {
   // Storing.
 
   private void write() {
-    write(/* isRepeated= */ false);
+    write(/* isRepeated= */ false, () -> {});
   }
 
-  private void write(boolean isRepeated) {
+  private void write(boolean isRepeated, Runnable onStored) {
     SharePartitionCore.Write write;
     synchronized (this) {
       boolean mustWait = failedWrites > 0 && !isRepeated;
@@ -569,9 +591,12 @@ public final class SharePartition {
       }
       write = core.takeWrite();
     }
+    CompletionStage<ErrorCode> stored =
+        parts.persister().write(key, stateEpoch, leaderEpoch, write, account);
     Callbacks.onComplete(
-        parts.persister().write(key, stateEpoch, leaderEpoch, write, account),
+        stored,
         (done, fault) -> written(fault == null ? ErrorCode.NONE : SharePersister.errorOf(fault)));
+    Callbacks.onSuccess(stored, onStored);
   }
 
   private void written(ErrorCode error) {
@@ -597,7 +622,7 @@ public final class SharePartition {
     answered.forEach(one -> one.complete(error));
     if (error != ErrorCode.NONE) {
       long delayMs = BACKOFF.pauseMs(failedWrites + 1);
-      parts.timer().runIn(delayMs, () -> write(/* isRepeated= */ true));
+      callInTurn(delayMs, endTurn -> write(/* isRepeated= */ true, endTurn));
       return;
     }
     if (mayHaveRoom) {
@@ -649,7 +674,7 @@ public final class SharePartition {
     failure = forClients;
     core = null;
     timer.cancel();
-    loading.cancel();
+    queued.cancel();
   }
 
   private synchronized boolean isUnused() {
@@ -658,6 +683,7 @@ public final class SharePartition {
 
   /** No member has a session here any more: forgets the state as soon as all changes are stored. */
   void closeIfIdle() {
+    stopLoading();
     synchronized (this) {
       isUnused = true;
       if (core == null || failure != null || !responses.isEmpty() || !core.isIdle()) {

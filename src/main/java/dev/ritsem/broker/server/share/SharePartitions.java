@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharePartitions {
   private final Parts parts;
+  private final ShareStateTurns turns;
   private final Map<SharePartitionKey, SharePartition> all = new ConcurrentHashMap<>();
 
   /** The keys of {@link #all} by group. A key changes only within an update of its entry there. */
@@ -40,6 +41,7 @@ public final class SharePartitions {
 
   public SharePartitions(Parts parts) {
     this.parts = parts;
+    this.turns = new ShareStateTurns(parts.timer());
   }
 
   /** All share partitions in memory. */
@@ -74,7 +76,8 @@ public final class SharePartitions {
                 before.releaseMemory();
               }
               fresh[0] =
-                  new SharePartition(key, partition, account, parts, one -> forget(key, one));
+                  new SharePartition(
+                      key, partition, account, parts, turns, one -> forget(key, one));
               index(key);
               return fresh[0];
             });

@@ -106,6 +106,9 @@ class ShareCostsTest {
   private final ShareSessions sessions = new ShareSessions(shares, 10, memory, clock);
   private final ShareFetchHandler handler =
       handler(new PartitionLookup(log.replicas(), controller.publisher()));
+  private final List<Long> delaysMs = new ArrayList<>();
+  private boolean isCoordinatorDown;
+  private int refusedCalls;
   private long readMs;
   private int reads;
 
@@ -146,6 +149,7 @@ class ShareCostsTest {
             memory.transients(),
             (delayMs, task) -> {
               timers.add(task);
+              delaysMs.add(delayMs);
               return () -> timers.remove(task);
             },
             clock,
@@ -169,7 +173,10 @@ class ShareCostsTest {
   /** Every share partition starts at offset 0. Dead letters get no response. */
   private CompletionStage<ApiMessage> answer(ApiMessage request) {
     CompletableFuture<ApiMessage> response = new CompletableFuture<>();
-    if (request instanceof ProduceRequestData produce) {
+    if (isCoordinatorDown) {
+      refusedCalls++;
+      response.completeExceptionally(new IOException("down"));
+    } else if (request instanceof ProduceRequestData produce) {
       PayerTag.in(produce).ifPresent(payers::add);
       letters.add(
           WireRecords.bytesOf(
@@ -263,6 +270,7 @@ class ShareCostsTest {
   void oneUserLeavesCallsToACoordinatorForOthers() {
     List<SharePartition> all =
         IntStream.range(0, 1_200).mapToObj(i -> share("g", i, "mallory")).toList();
+    IntStream.range(0, 30).forEach(i -> runAll(timers));
     int ofMallory = unanswered.size();
     assertThat(ofMallory).isBetween(500, 900);
     IntStream.range(0, 20).forEach(i -> share("h", i, "alice"));
@@ -274,6 +282,85 @@ class ShareCostsTest {
     }
 
     assertThat(all).allMatch(share -> share.sample() != null);
+  }
+
+  @Test
+  void theLoadsOfAUserWaitForEachOtherWithoutPolling() {
+    List<SharePartition> all =
+        IntStream.range(0, 1_000).mapToObj(i -> share("g", i, "mallory")).toList();
+    assertThat(unanswered.size()).isEqualTo(50);
+    share("h", 0, "alice");
+    assertThat(unanswered.size()).isEqualTo(51);
+
+    while (!unanswered.isEmpty()) {
+      finishWork();
+    }
+
+    assertThat(all).allMatch(share -> share.sample() != null);
+    assertThat(timers).isEmpty();
+  }
+
+  @Test
+  void loadsEndWithTheLastSessionOfTheirGroup() {
+    isCoordinatorDown = true;
+    ShareSession session = sessions.open("g", "member", connection);
+    IntStream.range(0, 100).forEach(i -> share("g", i, "mallory"));
+    var queued = new WeakReference<>(share("g", 100, "mallory"));
+    var retrying = new WeakReference<>(share("g", 0, "mallory"));
+    refusedCalls = 0;
+
+    sessions.end(session);
+    System.gc();
+
+    assertThat(shares.all().size()).isZero();
+    assertThat(queued.get()).isNull();
+    assertThat(retrying.get()).isNull();
+    runAll(timers);
+    assertThat(refusedCalls).isZero();
+    assertThat(timers).isEmpty();
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aLoadThatFailsBacksOff() {
+    isCoordinatorDown = true;
+    SharePartition share = share("g", 0, "alice");
+    IntStream.range(0, 6).forEach(i -> runAll(timers));
+    assertThat(delaysMs).containsSubsequence(50L, 200L, 400L, 800L, 1_000L, 1_000L);
+
+    isCoordinatorDown = false;
+    runAll(timers);
+    finishWork();
+
+    assertThat(share.sample()).isNotNull();
+  }
+
+  @Test
+  void failedWritesOfAUserAreRepeatedFewAtATimeUntilTheyAreStored() {
+    log.append(Compression.NONE, 1);
+    List<SharePartition> all =
+        IntStream.range(0, 200).mapToObj(i -> share("g", i, "mallory")).toList();
+    while (!unanswered.isEmpty()) {
+      finishWork();
+    }
+    AcquireRequest request = new AcquireRequest("member", 1, 1, false);
+    all.forEach(share -> share.acquire(request, 1 << 20, 0).records().release());
+    isCoordinatorDown = true;
+    var accepted = List.of(new AcknowledgedRange(0, 0, List.of(AcknowledgeType.ACCEPT)));
+    var results =
+        all.stream()
+            .map(share -> share.acknowledge("member", accepted).toCompletableFuture())
+            .toList();
+    shares.unused("g");
+    refusedCalls = 0;
+
+    runAll(timers);
+    assertThat(refusedCalls).isEqualTo(50);
+
+    isCoordinatorDown = false;
+    runAll(timers);
+    results.forEach(result -> assertThat(result).isCompletedWithValue(ErrorCode.NONE));
+    assertThat(shares.all()).isEmpty();
   }
 
   @ParameterizedTest

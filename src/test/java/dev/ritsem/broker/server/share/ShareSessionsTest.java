@@ -43,7 +43,12 @@ class ShareSessionsTest {
 
   @SuppressWarnings("NullAway") // no partition is loaded
   private final ShareSessions sessions =
-      new ShareSessions(new SharePartitions(null), 2_000, memory, slowClock);
+      new ShareSessions(
+          new SharePartitions(
+              new SharePartitions.Parts(null, null, null, null, null, null, null, null)),
+          2_000,
+          memory,
+          slowClock);
 
   private final ClosableConnection connection = new ClosableConnection();
 

@@ -11,6 +11,7 @@ import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ListShareStat
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.coordinator.share.ShareState;
 import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
@@ -31,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
@@ -53,7 +53,7 @@ public final class DescribeShareGroupOffsetsHandler
 
   private static final int LOOKUPS_IN_A_PORTION = 50;
 
-  /** Of one request. */
+  /** Of one account. Those that wait are charged to their requests. */
   private static final int PORTIONS_AT_A_TIME = 4;
 
   /** The two internal requests of a running lookup, without the group ID. */
@@ -65,6 +65,7 @@ public final class DescribeShareGroupOffsetsHandler
   private final PartitionLookup partitions;
   private final SharePersister persister;
   private final LogEnds ends;
+  private final Limiter<String> runningPortions = new Limiter<>();
 
   private record Lookup(
       SharePartitionKey key, String topic, DescribeShareGroupOffsetsResponsePartition answer) {}
@@ -72,21 +73,13 @@ public final class DescribeShareGroupOffsetsHandler
   /** One request in work. */
   private record Call(
       TopicPermissions permissions,
-      Limiter<String> lookups,
-      Executor eventLoop,
+      Connection connection,
       Reply reply,
       AtomicInteger unpaidLookups) {
     /** Charges for the partitions of a group, and for as many lookups as can run at once. */
     void hold(String groupId, int count) {
       int running = Math.min(count, unpaidLookups.getAndUpdate(left -> Math.max(0, left - count)));
       reply.hold(count * PARTITION_BYTES + running * (LOOKUP_BYTES + HeapSize.of(groupId)));
-    }
-
-    <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> lookup) {
-      return lookups
-          .acquireWhenFree("", PORTIONS_AT_A_TIME, eventLoop)
-          .thenCompose(acquired -> lookup.get())
-          .whenComplete((found, failure) -> lookups.release("", 1));
     }
   }
 
@@ -105,8 +98,7 @@ public final class DescribeShareGroupOffsetsHandler
     Call call =
         new Call(
             permissions,
-            new Limiter<>(),
-            context.connection().eventLoop(),
+            context.connection(),
             reply,
             new AtomicInteger(LOOKUPS_IN_A_PORTION * PORTIONS_AT_A_TIME));
     NamedGroups.of(
@@ -182,10 +174,7 @@ public final class DescribeShareGroupOffsetsHandler
     }
     call.hold(group.groupId(), open.size());
     return Portions.all(
-            Portions.of(open, LOOKUPS_IN_A_PORTION),
-            portion ->
-                call.inTurn(
-                    () -> Portions.all(portion, one -> lookUp(one, call.reply().account()))))
+            Portions.of(open, LOOKUPS_IN_A_PORTION), portion -> lookUpInTurn(portion, call))
         .thenApply(
             done ->
                 new DescribeShareGroupOffsetsResponseGroup()
@@ -215,6 +204,24 @@ public final class DescribeShareGroupOffsetsHandler
       }
     }
     return topic;
+  }
+
+  private CompletionStage<Void> lookUpInTurn(List<Lookup> portion, Call call) {
+    String account = call.connection().account();
+    Executor eventLoop = call.connection().eventLoop();
+    return runningPortions
+        .acquireWhenFree(account, PORTIONS_AT_A_TIME, eventLoop)
+        .thenComposeAsync(acquired -> lookUpUnlessLost(portion, call), eventLoop)
+        .whenComplete((done, failure) -> runningPortions.release(account, 1));
+  }
+
+  private CompletionStage<Void> lookUpUnlessLost(List<Lookup> portion, Call call) {
+    if (call.connection().isLost()) {
+      Refusal refusal = new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, null);
+      portion.forEach(one -> refused(one.answer(), refusal));
+      return CompletableFuture.completedFuture(null);
+    }
+    return Portions.all(portion, one -> lookUp(one, call.reply().account()));
   }
 
   private CompletionStage<?> lookUp(Lookup one, String payer) {

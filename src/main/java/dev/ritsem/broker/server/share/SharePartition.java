@@ -237,7 +237,9 @@ public final class SharePartition {
       Callbacks.logFailure(opening.thenRunAsync(() -> load(failures), this::loadInTurn));
       return;
     }
-    callInTurn(failures == 0 ? 0 : BACKOFF.pauseMs(failures), endTurn -> read(failures, endTurn));
+    callInTurn(
+        failures == 0 ? 0 : BACKOFF.pauseMs(failures),
+        turns.ofLoad(account, endTurn -> read(failures, endTurn)));
   }
 
   private void read(int failures, Runnable endTurn) {
@@ -260,8 +262,7 @@ public final class SharePartition {
   }
 
   /** Queues a call to the coordinator. It is dropped at the end, when nothing is charged. */
-  private void callInTurn(long pauseMs, Consumer<Runnable> call) {
-    ShareStateTurns.Turn turn = turns.of(account, call);
+  private void callInTurn(long pauseMs, ShareStateTurns.Turn turn) {
     if (cancelAtEnd(turn)) {
       turn.queueAfter(pauseMs);
     }
@@ -622,7 +623,8 @@ public final class SharePartition {
     answered.forEach(one -> one.complete(error));
     if (error != ErrorCode.NONE) {
       long delayMs = BACKOFF.pauseMs(failedWrites + 1);
-      callInTurn(delayMs, endTurn -> write(/* isRepeated= */ true, endTurn));
+      callInTurn(
+          delayMs, turns.ofWrite(account, endTurn -> write(/* isRepeated= */ true, endTurn)));
       return;
     }
     if (mayHaveRoom) {

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of each account's loads and repeated writes of share state, of which one small request
+ * The queues of each account's loads and repeated writes of share state, of which one small request
  * can cause thousands. A turn ends when its call succeeds, or else after a fixed time. So calls
  * that fail have a limited rate, and a coordinator that does not respond cannot block the calls to
  * other coordinators. Thread-safe; does not block.
@@ -19,7 +19,10 @@ final class ShareStateTurns {
   private static final long TURN_MS_MAX = 100;
 
   /** Each share partition has at most one turn that waits, and is charged for it. */
-  private final Limiter<String> running = new Limiter<>();
+  private final Limiter<String> loads = new Limiter<>();
+
+  /** These do not wait behind loads, because acknowledgments wait for them. */
+  private final Limiter<String> writes = new Limiter<>();
 
   private final ShareTimer timer;
 
@@ -32,12 +35,18 @@ final class ShareStateTurns {
    *
    * @param call must not block; receives what it runs after a success
    */
-  Turn of(String account, Consumer<Runnable> call) {
-    return new Turn(account, call);
+  Turn ofLoad(String account, Consumer<Runnable> call) {
+    return new Turn(loads, account, call);
+  }
+
+  /** The same for a repeated write. */
+  Turn ofWrite(String account, Consumer<Runnable> call) {
+    return new Turn(writes, account, call);
   }
 
   /** One call. Cancelling it has no effect once it has begun. */
   final class Turn implements Waiter {
+    private final Limiter<String> running;
     private final String account;
     private final Runnable admit = this::begin;
     private final AtomicBoolean hasEnded = new AtomicBoolean();
@@ -47,7 +56,8 @@ final class ShareStateTurns {
 
     private volatile Waiter pause = () -> {};
 
-    private Turn(String account, Consumer<Runnable> call) {
+    private Turn(Limiter<String> running, String account, Consumer<Runnable> call) {
+      this.running = running;
       this.account = account;
       this.call = call;
     }

@@ -336,6 +336,24 @@ class ShareCostsTest {
   }
 
   @Test
+  void aRepeatedWriteDoesNotWaitBehindLoads() {
+    log.append(Compression.NONE, 1);
+    SharePartition share = share("g", 0, "alice");
+    finishWork();
+    share.acquire(new AcquireRequest("member", 1, 1, false), 1 << 20, 0).records().release();
+    IntStream.range(0, 500).forEach(i -> share("h", i, "alice"));
+    isCoordinatorDown = true;
+    var accepted = List.of(new AcknowledgedRange(0, 0, List.of(AcknowledgeType.ACCEPT)));
+    var result = share.acknowledge("member", accepted).toCompletableFuture();
+    isCoordinatorDown = false;
+    assertThat(result).isNotDone();
+
+    runAll(timers);
+
+    assertThat(result).isCompletedWithValue(ErrorCode.NONE);
+  }
+
+  @Test
   void failedWritesOfAUserAreRepeatedFewAtATimeUntilTheyAreStored() {
     log.append(Compression.NONE, 1);
     List<SharePartition> all =

@@ -18,12 +18,14 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.replication.hosting.ReplicaHost;
+import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.simulation.SimulatedThreads.EventLoop;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -84,6 +86,20 @@ class ClusterMutation {
   /** The account of the connection on which a request has arrived. May add tags to it. */
   String received(int address, ApiMessage request) {
     return InProcessConnection.ACCOUNT;
+  }
+
+  /** The connection of an address. Usually all addresses of an event loop share one. */
+  Connection connection(int address, InProcessConnection shared) {
+    return shared;
+  }
+
+  /** A process is about to handle a request. Returns what gets the response. */
+  Consumer<ApiMessage> handling(
+      BrokerProcess process,
+      Connection connection,
+      ApiMessage request,
+      Consumer<ApiMessage> respond) {
+    return respond;
   }
 
   /** A broker has sent a request to a broker. Returns the response as the sender gets it. */

@@ -148,8 +148,8 @@ final class FrontEnd {
     dispatch(connectionOf(from), from, request, version, respond);
   }
 
-  InProcessConnection connectionOf(int address) {
-    return connections.get(address % connections.size());
+  Connection connectionOf(int address) {
+    return cluster.mutation().connection(address, connections.get(address % connections.size()));
   }
 
   void dispatch(
@@ -161,7 +161,10 @@ final class FrontEnd {
     RequestContext context =
         new RequestContext(
             connection, ApiKeys.forId(request.apiKey()), version, 0, "client-" + from, false);
-    Responder responder = new Responder(cluster.mutation().received(from, request), respond);
+    Responder responder =
+        new Responder(
+            cluster.mutation().received(from, request),
+            cluster.mutation().handling(process, connection, request, respond));
     connection.eventLoop().execute(() -> dispatcher.dispatch(context, request, responder));
   }
 

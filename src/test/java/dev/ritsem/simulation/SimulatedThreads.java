@@ -1,6 +1,8 @@
 package dev.ritsem.simulation;
 
 import akka.actor.setup.Setup;
+import dev.ritsem.wire.transport.LoopShares;
+import dev.ritsem.wire.transport.SimulatedLoopShares;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -71,7 +73,7 @@ final class SimulatedThreads extends Setup {
 
   /** An event loop with its timer. */
   ScheduledExecutorService timer(EventLoop loop) {
-    return new Timer(loop, loop::runNow);
+    return new LoopTimer(loop);
   }
 
   /** How long a task waits: usually briefly, and once in a while for long. */
@@ -82,9 +84,12 @@ final class SimulatedThreads extends Setup {
   }
 
   /** A thread that runs its tasks in order. */
-  final class EventLoop extends Endless {
+  final class EventLoop extends Endless implements LoopShares.Host {
     private final Deque<Runnable> backlog = new ArrayDeque<>();
     private final Executor entrance = mutation.eventLoop(this, this::enqueue);
+    private final LoopShares shares =
+        SimulatedLoopShares.of(
+            task -> machine.scheduler().afterUs(0, () -> runNow(task)), this::nanoTime, loops);
     private long lastDueUs;
     private long stalledUntilUs;
 
@@ -114,6 +119,16 @@ final class SimulatedThreads extends Setup {
       stalledUntilUs =
           Math.max(stalledUntilUs, scheduler.nowUs() + TimeUnit.MILLISECONDS.toMicros(ms));
       scheduler.afterMs(ms, this::catchUp);
+    }
+
+    @Override
+    public LoopShares shares() {
+      return shares;
+    }
+
+    /** The task that has caused a stall sees the time at its end. */
+    private long nanoTime() {
+      return TimeUnit.MICROSECONDS.toNanos(Math.max(machine.scheduler().nowUs(), stalledUntilUs));
     }
 
     private boolean isStalled() {
@@ -157,7 +172,7 @@ final class SimulatedThreads extends Setup {
     }
   }
 
-  private final class Timer extends Endless implements ScheduledExecutorService {
+  private class Timer extends Endless implements ScheduledExecutorService {
     private final Executor soon;
     private final Executor now;
 
@@ -181,8 +196,8 @@ final class SimulatedThreads extends Setup {
       Scheduled<V> scheduled = new Scheduled<>(task);
       machine
           .scheduler()
-          .afterMs(
-              unit.toMillis(delay),
+          .afterUs(
+              unit.toMicros(delay),
               () -> {
                 if (!scheduled.isCancelled()) {
                   now.execute(scheduled);
@@ -208,6 +223,20 @@ final class SimulatedThreads extends Setup {
           },
           first,
           unit);
+    }
+  }
+
+  private final class LoopTimer extends Timer implements LoopShares.Host {
+    private final EventLoop loop;
+
+    LoopTimer(EventLoop loop) {
+      super(loop, loop::runNow);
+      this.loop = loop;
+    }
+
+    @Override
+    public LoopShares shares() {
+      return loop.shares();
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.ritsem.wire.transport;
 
 import dev.ritsem.base.limit.MemoryBudget;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -36,6 +35,11 @@ public final class LoopShares {
   /** A younger {@link Seen} is not renewed, which spares most requests the effort. */
   private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** An event loop of another kind than those of {@link EventLoops}, such as a simulated one. */
+  public interface Host {
+    LoopShares shares();
+  }
+
   private record Seen(String account, long nanos) {}
 
   /** By {@link #loopTime}. The rest ends first. */
@@ -55,15 +59,18 @@ public final class LoopShares {
 
   private volatile @Nullable Seen earlier;
 
-  LoopShares(Executor afterRound, LongSupplier loopTime, Iterable<EventExecutor> loopsOfNode) {
+  LoopShares(Executor afterRound, LongSupplier loopTime, Iterable<? extends Executor> loopsOfNode) {
     this.afterRound = afterRound;
     this.loopTime = loopTime;
     this.loopsOfNode = loopsOfNode;
   }
 
-  /** Null for a loop that is not one of {@link EventLoops}. */
+  /** Null for a loop without shares. The test for a class is cheaper than that for an interface. */
   private static @Nullable LoopShares of(Executor loop) {
-    return loop instanceof PollingEventLoop polling ? polling.shares() : null;
+    if (loop instanceof PollingEventLoop polling) {
+      return polling.shares();
+    }
+    return loop instanceof Host host ? host.shares() : null;
   }
 
   /** All work so far. Work that contains other work subtracts by how much this has grown. */

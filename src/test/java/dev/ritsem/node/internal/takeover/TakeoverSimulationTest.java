@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.LogWork;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.LogIoException;
+import dev.ritsem.broker.log.manifest.LogManifest;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.repair.LogVerification;
 import dev.ritsem.simulation.SimulationContract;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.OldMessages;
@@ -31,7 +35,8 @@ import java.util.Random;
 
 /**
  * The first start on a partition of Apache Kafka, with any mix of message formats. Ritsem either
- * serves every record, or refuses a log with old messages before it has changed a byte.
+ * serves every record, or refuses a log with old messages before it has changed a byte. The gaps
+ * that Kafka's compaction has left between segments are no damage, even after the journal is lost.
  */
 public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulationTest.Outcome> {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(1, 2), "orders", 0);
@@ -41,6 +46,7 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
   /** What became of a log. */
   public enum Outcome {
     SERVED,
+    SERVED_WITH_GAPS,
     REFUSED_BY_CHECK,
     REFUSED_BY_NODE
   }
@@ -65,22 +71,25 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     }
   }
 
-  /** Some partitions are copied to a node by hand, without the check and Kafka's checkpoints. */
+  /**
+   * Some partitions are copied to a node by hand, without the check and Kafka's checkpoints. Those
+   * have no gaps: without a recovery point, a gap counts as the lost end of an unflushed segment.
+   */
   private static Outcome takeOver(Random random) throws IOException {
     KafkaLog kafka = new KafkaLog(random);
     Map<Path, ByteBuffer> before = kafka.files();
     Outcome outcome;
-    if (random.nextInt(4) == 0) {
+    if (!kafka.hasGaps && random.nextInt(4) == 0) {
       outcome = start(kafka, OpenState.UNKNOWN);
     } else if (new MessageFormatCheck(kafka.disk, List.of(LOG_DIRECTORY))
         .search(progress -> {})
         .isEmpty()) {
       outcome = start(kafka, kafka.checkpoints());
-      assertThat(outcome).as("the start after the check").isEqualTo(Outcome.SERVED);
+      assertThat(outcome).as("the start after the check").isEqualTo(kafka.served());
     } else {
       outcome = Outcome.REFUSED_BY_CHECK;
     }
-    if (outcome != Outcome.SERVED) {
+    if (outcome != kafka.served()) {
       assertThat(kafka.hasOldMessages).as("a refused log has old messages").isTrue();
       assertThat(kafka.files()).as("the files of a refused log").isEqualTo(before);
     }
@@ -90,11 +99,30 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
   private static Outcome start(KafkaLog kafka, OpenState state) throws IOException {
     Log log;
     try {
-      log = Log.open(kafka.disk, PARTITION, ID, LogConfig.defaults(), new ManualClock(0), state);
+      log = kafka.open(state);
     } catch (LogIoException refusal) {
       assertThat(refusal).hasMessageContaining("format v0 or v1");
       return Outcome.REFUSED_BY_NODE;
     }
+    checkAndClose(log, kafka);
+    kafka.disk.crash(kafka.random);
+    OpenState clean = new OpenState(true, kafka.endOffset, 0, kafka.endOffset);
+    Log withoutJournal = kafka.open(clean.with(LogManifest.lost(0), 0));
+    verify(withoutJournal);
+    checkAndClose(withoutJournal, kafka);
+    return kafka.served();
+  }
+
+  /** Without a journal, no reader passes a gap until its segment is verified. */
+  private static void verify(Log log) {
+    LogWork verification = LogVerification.of(log, /* suspectOnly= */ true);
+    LogWork.Step step = verification.step();
+    while (step instanceof LogWork.More) {
+      step = verification.step();
+    }
+  }
+
+  private static void checkAndClose(Log log, KafkaLog kafka) throws IOException {
     assertThat(List.of(log.view().logEndOffset(), log.integrity().damage()))
         .as("the end and the damaged records of an accepted log")
         .containsExactly(kafka.endOffset, List.of());
@@ -102,7 +130,6 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
         .as("the records of an accepted log")
         .isEqualTo(kafka.records.toByteArray());
     log.close();
-    return Outcome.SERVED;
   }
 
   private static byte[] read(Log log) throws IOException {
@@ -130,6 +157,8 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     private final ByteArrayOutputStream records = new ByteArrayOutputStream();
     private final Random random;
     private final boolean stoppedCleanly;
+    private final boolean isCompacted;
+    private boolean hasGaps;
     private int magic = RecordBatch.MAGIC_V2;
     private boolean hasOldMessages;
     private long activeBaseOffset;
@@ -138,6 +167,7 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     KafkaLog(Random random) throws IOException {
       this.random = random;
       this.stoppedCleanly = random.nextBoolean();
+      this.isCompacted = random.nextBoolean();
       disk.createDirectories(PARTITION);
       AtomicFile.replace(
           disk,
@@ -149,6 +179,10 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     }
 
     private void writeSegment(boolean isTorn) throws IOException {
+      if (isCompacted && endOffset > 0 && random.nextBoolean()) {
+        endOffset += 1 + random.nextInt(RECORDS_MAX);
+        hasGaps = true;
+      }
       activeBaseOffset = endOffset;
       ByteArrayOutputStream segment = new ByteArrayOutputStream();
       for (int left = random.nextInt(BATCHES_MAX); left >= 0; left--) {
@@ -162,7 +196,9 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
       try (DiskFile file =
           disk.open(LogFileNames.file(PARTITION, activeBaseOffset, LogFileNames.LOG))) {
         file.write(ByteBuffer.wrap(segment.toByteArray()), 0);
+        file.force();
       }
+      disk.forceDirectory(PARTITION);
     }
 
     private byte[] nextBatch() {
@@ -176,6 +212,17 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
       return random.nextBoolean()
           ? OldMessages.compressed(magic, baseOffset, count)
           : OldMessages.of(magic, baseOffset, count, random.nextInt(VALUE_BYTES_MAX));
+    }
+
+    Log open(OpenState state) {
+      LogConfig config =
+          LogConfig.defaults()
+              .with(TopicSettings.CLEANUP_POLICY, List.of(isCompacted ? "compact" : "delete"));
+      return Log.open(disk, PARTITION, ID, config, new ManualClock(0), state);
+    }
+
+    Outcome served() {
+      return hasGaps ? Outcome.SERVED_WITH_GAPS : Outcome.SERVED;
     }
 
     OpenState checkpoints() {

@@ -2,6 +2,7 @@ package dev.ritsem.broker.http;
 
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.wire.transport.BoundedLog;
+import dev.ritsem.wire.transport.CompactingSslHandler;
 import dev.ritsem.wire.transport.HandshakeCharge;
 import dev.ritsem.wire.transport.KeyUpdateLimit;
 import io.netty.buffer.ByteBuf;
@@ -12,8 +13,10 @@ import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.LongConsumer;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -44,9 +47,11 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
     if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
       InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
-      SslHandler tls = new SslHandler(login.newEngine(client));
-      tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
       Channel channel = context.channel();
+      SslHandler tls =
+          new CompactingSslHandler(
+              login.newEngine(client), ImmediateExecutor.INSTANCE, recordMemory(channel));
+      tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
       context
           .pipeline()
           .addAfter(context.name(), "tls", tls)
@@ -71,6 +76,17 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
       }
       var unused = context.write(bytes, promise);
     }
+  }
+
+  /** After a login, the user pays, so that a flood of handshakes does not end its upload. */
+  private LongConsumer recordMemory(Channel channel) {
+    SharedBudget<String>.Claim claim = claimFor(channel);
+    return more -> {
+      if (OpenConnections.hasUser(channel)) {
+        claim.moveTo(OpenConnections.ownerOf(channel));
+      }
+      claim.add(more);
+    };
   }
 
   private SharedBudget<String>.Claim claimFor(Channel channel) {

@@ -318,6 +318,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     memory.lastingObjects(more);
   }
 
+  /** An incomplete TLS record takes more, or less if it is negative. */
+  void holdTlsRecord(long more) {
+    boolean unused = memory.objects(more);
+  }
+
   /** A pending request holds more objects. */
   void hold(PendingRequest request, long bytes) {
     pending.hold(request, bytes);

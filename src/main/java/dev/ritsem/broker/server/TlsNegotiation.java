@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.security.ListenerSecurity;
+import dev.ritsem.wire.transport.CompactingSslHandler;
 import dev.ritsem.wire.transport.HandshakeCharge;
 import dev.ritsem.wire.transport.KeyUpdateLimit;
 import dev.ritsem.wire.transport.OpenSslEngineFactory;
@@ -74,9 +75,10 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
     HandshakeTasks tasks = new HandshakeTasks(context.channel(), client.getAddress(), blocking);
     SslHandler tls =
-        new SslHandler(
+        new CompactingSslHandler(
             security.newEngine(client.getAddress(), client.getPort()),
-            task -> runHandshakeTask(task, tasks));
+            task -> runHandshakeTask(task, tasks),
+            connection::holdTlsRecord);
     context
         .pipeline()
         .addFirst(tasks, connection.newSocketTurns(), tls)

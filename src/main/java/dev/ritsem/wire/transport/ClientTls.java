@@ -2,7 +2,7 @@ package dev.ritsem.wire.transport;
 
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.NotSslRecordException;
-import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ImmediateExecutor;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
@@ -33,6 +33,7 @@ record ClientTls(Engines engines) implements ConnectionSecurity {
 
   @Override
   public ChannelHandler encryption(BrokerAddress broker) {
-    return new SslHandler(engines.newEngine(broker.host(), broker.port()));
+    return new CompactingSslHandler(
+        engines.newEngine(broker.host(), broker.port()), ImmediateExecutor.INSTANCE, more -> {});
   }
 }

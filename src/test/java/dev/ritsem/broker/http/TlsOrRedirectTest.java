@@ -21,6 +21,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -88,6 +89,38 @@ class TlsOrRedirectTest {
     assertThat(server.pipeline().get(SslHandler.class).handshakeFuture().isSuccess()).isTrue();
     assertThat(memory.used()).isBetween(450_000L, 550_000L);
     assertThat(isResumable(server)).isFalse();
+    client.finishAndReleaseAll();
+    server.finishAndReleaseAll();
+  }
+
+  @Test
+  void anIncompleteRecordIsChargedAndKeepsNoReadBuffer(@TempDir Path directory) throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+    SSLEngine engine = certificate.trusted().createSSLEngine();
+    engine.setUseClientMode(true);
+    EmbeddedChannel client = new EmbeddedChannel(new SslHandler(engine));
+    for (int i = 0; i < 3; i++) {
+      deliver(client, server);
+      deliver(server, client);
+    }
+    long idle = memory.used();
+    String text = "0123456789".repeat(4_000);
+    client.writeOutbound(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
+    ByteBuf records = Unpooled.wrappedBuffer(client.outboundMessages().toArray(ByteBuf[]::new));
+    client.outboundMessages().clear();
+
+    for (int bytes : new int[] {1, 3, 1, 9_995, 20_000, 1}) {
+      ByteBuf read = Unpooled.directBuffer(65_536).writeBytes(records, bytes);
+      server.writeInbound(read);
+      assertThat(read.refCnt()).isZero();
+    }
+    assertThat(memory.used() - idle).isBetween(13_000L, 14_000L);
+    server.writeInbound(records);
+
+    assertThat(memory.used()).isEqualTo(idle);
+    ByteBuf received = Unpooled.wrappedBuffer(server.inboundMessages().toArray(ByteBuf[]::new));
+    assertThat(received.toString(StandardCharsets.US_ASCII)).isEqualTo(text);
     client.finishAndReleaseAll();
     server.finishAndReleaseAll();
   }

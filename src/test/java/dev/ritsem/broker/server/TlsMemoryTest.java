@@ -161,6 +161,33 @@ class TlsMemoryTest {
   }
 
   @Test
+  void incompleteRecordsAreCharged() throws Exception {
+    start("SSL", Map.of());
+    byte[] incomplete = ByteBuffer.allocate(60_000).put(new byte[] {23, 3, 3, -1, -1}).array();
+
+    for (int i = 0; i < 6; i++) {
+      Socket socket = new Socket(InetAddress.getLoopbackAddress(), server().port("TLS"));
+      unencrypted.add(socket);
+      SSLSocket client =
+          (SSLSocket)
+              usual
+                  .keysAndTrust(usual)
+                  .getSocketFactory()
+                  .createSocket(socket, "localhost", socket.getPort(), true);
+      clients.add(client);
+      // Its own connection may be the one that is closed.
+      var unused =
+          catchIOException(
+              () -> {
+                ask(client);
+                socket.getOutputStream().write(incomplete);
+              });
+    }
+
+    await("some are closed", () -> server().counters().connectionsClosedFaulty() > 0);
+  }
+
+  @Test
   void certificatesOver32KbAreRefused() throws Exception {
     start("SSL", Map.of());
 

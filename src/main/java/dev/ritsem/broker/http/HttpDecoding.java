@@ -1,9 +1,12 @@
 package dev.ritsem.broker.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpConstants;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -38,29 +41,82 @@ final class HttpDecoding {
             .setStrictLineParsing(true)
             .setHeadersFactory(new FewHeadersFactory())
             .setTrailersFactory(new FewHeadersFactory());
-    pipeline.addLast(new LineSlicer(), new FlowControlHandler(), new HttpServerCodec(config));
+    pipeline.addLast(
+        new WaitingBytes(),
+        new LineSlicer(),
+        new FlowControlHandler(),
+        new HttpServerCodec(config));
   }
 
   /**
-   * The codec decodes all that it gets, so it gets a few lines at a time. They are counted by their
-   * carriage returns, which the lines of most bodies lack.
+   * Joins the parts of a read that have to wait. One read can have 3,000 TLS records of one byte,
+   * and each would wait in a buffer of its own.
+   */
+  private static final class WaitingBytes extends ChannelInboundHandlerAdapter {
+    /** Empty between reads. */
+    private ByteBuf joined = Unpooled.EMPTY_BUFFER;
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      joined =
+          ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), joined, (ByteBuf) bytes);
+      if (context.channel().config().isAutoRead()) {
+        context.fireChannelRead(take());
+      }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+      if (joined.isReadable()) {
+        context.fireChannelRead(take());
+      }
+      context.fireChannelReadComplete();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+      take().release();
+    }
+
+    private ByteBuf take() {
+      ByteBuf taken = joined;
+      joined = Unpooled.EMPTY_BUFFER;
+      return taken;
+    }
+  }
+
+  /**
+   * The codec decodes all that it gets, so it gets a few lines at a time. They are found by their
+   * carriage returns, which the lines of most bodies lack. A slice ends with a whole line if there
+   * is one: the codec frees its buffer only when nothing is left in it, and until then appends to
+   * it.
    */
   private static final class LineSlicer extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+      if (bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == HttpConstants.LF) {
+        // The previous read may have ended with the carriage return.
+        context.fireChannelRead(bytes.readRetainedSlice(1));
+      }
       while (bytes.isReadable()) {
         context.fireChannelRead(bytes.readRetainedSlice(endOfLines(bytes) - bytes.readerIndex()));
       }
     }
 
     private static int endOfLines(ByteBuf bytes) {
-      int end = bytes.readerIndex();
-      for (int line = 0; line < LINES_MAX; line++) {
-        int found = bytes.indexOf(end, bytes.writerIndex(), HttpConstants.CR);
+      int last = bytes.writerIndex() - 1;
+      int end = bytes.writerIndex();
+      int lines = 0;
+      for (int from = bytes.readerIndex(); from < last && lines < LINES_MAX; ) {
+        int found = bytes.indexOf(from, last, HttpConstants.CR);
         if (found < 0) {
-          return bytes.writerIndex();
+          break;
         }
-        end = found + 1;
+        from = found + 1;
+        if (bytes.getByte(from) == HttpConstants.LF) {
+          end = from + 1;
+          lines++;
+        }
       }
       return end;
     }

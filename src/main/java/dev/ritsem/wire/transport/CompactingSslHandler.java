@@ -5,9 +5,11 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 
 /**
  * TLS that keeps an incomplete record in one buffer of its size, and charges the connection for it.
@@ -59,6 +61,17 @@ public final class CompactingSslHandler extends SslHandler {
     }
     charge();
     super.channelReadComplete(context);
+  }
+
+  /** Netty would keep all that follows the peer's close_notify alert, without a limit. */
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out)
+      throws SSLException {
+    if (sslCloseFuture().isSuccess()) {
+      bytes.skipBytes(bytes.readableBytes());
+    } else {
+      super.decode(context, bytes, out);
+    }
   }
 
   private void charge() {

@@ -126,6 +126,32 @@ class TlsOrRedirectTest {
   }
 
   @Test
+  void bytesAfterTheEndOfTlsAreNotKept(@TempDir Path directory) throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+    SSLEngine engine = certificate.trusted().createSSLEngine();
+    engine.setUseClientMode(true);
+    SslHandler tls = new SslHandler(engine);
+    EmbeddedChannel client = new EmbeddedChannel(tls);
+    for (int i = 0; i < 3; i++) {
+      deliver(client, server);
+      deliver(server, client);
+    }
+    long idle = memory.used();
+    var unused = tls.closeOutbound();
+    deliver(client, server);
+
+    for (int i = 0; i < 20; i++) {
+      server.writeInbound(
+          Unpooled.buffer().writeBytes(new byte[] {23, 3, 3, 16, 0}).writeZero(4_096));
+    }
+
+    assertThat(memory.used()).isEqualTo(idle);
+    client.finishAndReleaseAll();
+    server.finishAndReleaseAll();
+  }
+
+  @Test
   void slowReadsCountForAllClientsBeforeALogin(@TempDir Path directory) throws Exception {
     TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
     EmbeddedChannel server = accepted(certificate);

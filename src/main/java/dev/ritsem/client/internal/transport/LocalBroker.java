@@ -27,7 +27,8 @@ public interface LocalBroker {
   /**
    * Like {@link #dispatch}, for a request that the node itself sends, perhaps for a user.
    *
-   * @return tells the node that the caller has stopped waiting; the reply is called all the same
+   * @return tells the node that the caller has stopped waiting; the reply may be called all the
+   *     same
    * @throws org.apache.kafka.common.errors.DisconnectException if the user has no memory left
    */
   default Runnable dispatchOwn(

@@ -485,7 +485,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
         first.listenerName(),
         dispatcher,
         loops.executors(),
-        memory);
+        memory,
+        sources.clock());
   }
 
   private SocketServer bind(SocketServerSettings sockets, EventLoops loops) {

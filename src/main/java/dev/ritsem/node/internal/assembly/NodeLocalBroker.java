@@ -1,8 +1,7 @@
 package dev.ritsem.node.internal.assembly;
 
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
-import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.broker.server.LocalUserCall;
@@ -13,12 +12,10 @@ import dev.ritsem.broker.server.RequestPayer;
 import dev.ritsem.client.internal.transport.LocalBroker;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -27,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the clients in the node's own JVM, through the same dispatcher as those of sockets. All
- * requests of one client run on one event loop, in their order.
+ * requests of one client run on one event loop, in their order, except that envelopes for users
+ * wait for {@linkplain EnvelopeTurns turns}.
  */
 public final class NodeLocalBroker implements LocalBroker {
   private static final Logger logger = LoggerFactory.getLogger(NodeLocalBroker.class);
@@ -36,8 +34,7 @@ public final class NodeLocalBroker implements LocalBroker {
   private final RequestDispatcher dispatcher;
   private final List<InProcessConnection> connections;
   private final MemoryBudget memory;
-  private final Map<ScheduledExecutorService, FairExecutor> envelopeTurns =
-      new ConcurrentHashMap<>();
+  private final EnvelopeTurns envelopes;
 
   /**
    * @param listenerName clients get the endpoints of this listener
@@ -47,7 +44,9 @@ public final class NodeLocalBroker implements LocalBroker {
       String listenerName,
       RequestDispatcher dispatcher,
       List<? extends ScheduledExecutorService> loops,
-      MemoryBudget memory) {
+      MemoryBudget memory,
+      Clock clock) {
+    this.envelopes = new EnvelopeTurns(memory.transients(), clock);
     this.memory = memory;
     this.address = address;
     this.dispatcher = dispatcher;
@@ -80,39 +79,25 @@ public final class NodeLocalBroker implements LocalBroker {
             request,
             new LocalReply(api, reply),
             memory.transients());
-    if (api == ApiKeys.ENVELOPE) {
-      runInTurn(call, version, clientId, request);
-    } else {
+    if (api != ApiKeys.ENVELOPE) {
       run(call, api, version, clientId, request, call);
+      return () -> abandon(call, api);
     }
+    RequestContext context = new RequestContext(call, api, version, 0, clientId, false);
+    BooleanSupplier drop = envelopes.add(call, () -> dispatcher.dispatch(context, request, call));
     return () -> {
-      try {
-        call.eventLoop().execute(call::abandon);
-      } catch (RejectedExecutionException stopped) {
-        logger.debug("A {} request has ended with the node", api.name);
+      if (!drop.getAsBoolean()) {
+        abandon(call, api);
       }
     };
   }
 
-  /**
-   * An envelope can contain any request, and its sender may have ended by now. So it is charged
-   * while it waits, and users take turns.
-   */
-  private void runInTurn(LocalUserCall call, short version, String clientId, ApiMessage request) {
-    SharedBudget<String>.Claim waiting = memory.transients().tryPin(call.account(), call.bytes());
-    if (waiting == null) {
-      throw new DisconnectException("This node has no memory for more requests of this user");
+  private static void abandon(LocalUserCall call, ApiKeys api) {
+    try {
+      call.eventLoop().execute(call::abandon);
+    } catch (RejectedExecutionException stopped) {
+      logger.debug("A {} request has ended with the node", api.name);
     }
-    RequestContext context =
-        new RequestContext(call, ApiKeys.ENVELOPE, version, 0, clientId, false);
-    envelopeTurns
-        .computeIfAbsent(call.eventLoop(), loop -> FairExecutor.inOrder(loop, 1))
-        .place(call.account())
-        .execute(
-            () -> {
-              waiting.release();
-              dispatcher.dispatch(context, request, call);
-            });
   }
 
   private InProcessConnection connectionOf(String clientId) {

@@ -178,9 +178,7 @@ class NodeLocalBrokerTest {
 
   @Test
   void theEnvelopesOfOneUserDoNotHoldUpThoseOfAnother() {
-    List<String> served = new ArrayList<>();
-    serve(
-        ApiKeys.ENVELOPE, (request, context, reply) -> served.add(context.connection().account()));
+    List<String> served = serveEnvelopes(10);
     for (String user : List.of(MALLORY, MALLORY, MALLORY, MALLORY, ADA)) {
       var unused = queueEnvelope(user, 1);
     }
@@ -188,6 +186,75 @@ class NodeLocalBrokerTest {
     loop.runTasks();
 
     assertThat(served).containsExactly(MALLORY, ADA, MALLORY, MALLORY, MALLORY);
+  }
+
+  @Test
+  void quickEnvelopesDoNotEachWaitForASlowOneOfAnotherUser() {
+    List<String> served = serveEnvelopes(10);
+    for (String user : List.of(MALLORY, MALLORY, MALLORY, ADA, ADA, ADA)) {
+      var unused = queueEnvelope(user, 1);
+    }
+
+    loop.runTasks();
+
+    assertThat(served).containsExactly(MALLORY, ADA, ADA, ADA, MALLORY, MALLORY);
+  }
+
+  @Test
+  void anEnvelopeThatExpiresBeforeItsTurnIsDropped() {
+    List<String> served = serveEnvelopes(0);
+    List<CompletableFuture<ApiMessage>> expired =
+        List.of(queueEnvelope(ADA, VALUE_BYTES), queueEnvelope(ADA, VALUE_BYTES));
+
+    timers.remove().run();
+    timers.remove().run();
+    assertThat(expired).allMatch(CompletableFuture::isCompletedExceptionally);
+    assertThat(memory.transients().used()).isZero();
+
+    CompletableFuture<ApiMessage> later = queueEnvelope(MALLORY, 1);
+    loop.runTasks();
+    assertThat(later).isCompleted();
+    assertThat(served).containsExactly(MALLORY);
+    assertThat(memory.transients().used()).isZero();
+  }
+
+  @Test
+  void anEnvelopeThatExpiresAfterItHasBegunIsChargedOnce() {
+    serve(ApiKeys.ENVELOPE, (request, context, reply) -> {});
+    var unused = queueEnvelope(ADA, VALUE_BYTES);
+    loop.runTasks();
+
+    expire();
+
+    assertThat(memory.transients().used()).isBetween(1L * VALUE_BYTES, 2L * VALUE_BYTES - 1);
+  }
+
+  @Test
+  void anAdmittedRequestIsNotRefusedItsEnvelopesForTheMemoryThatItHolds() {
+    serveEnvelopes(0);
+    assertThat(memory.transients().tryPin(ADA, memory.transients().limit() / 2)).isNotNull();
+
+    // More in all than may wait at a time.
+    for (int i = 0; i < 100; i++) {
+      List<CompletableFuture<ApiMessage>> responses =
+          List.of(queueEnvelope(ADA, VALUE_BYTES), queueEnvelope(ADA, VALUE_BYTES));
+      loop.runTasks();
+      assertThat(responses).allSatisfy(response -> assertThat(response).isCompleted());
+    }
+  }
+
+  /** Returns the users in the order in which they are served. Only Mallory's take time. */
+  private List<String> serveEnvelopes(long slowMs) {
+    List<String> served = new ArrayList<>();
+    serve(
+        ApiKeys.ENVELOPE,
+        (request, context, reply) -> {
+          String user = context.connection().account();
+          served.add(user);
+          clock.advanceMs(user.equals(MALLORY) ? slowMs : 0);
+          reply.send(new EnvelopeResponseData());
+        });
+    return served;
   }
 
   private CompletableFuture<ApiMessage> queueEnvelope(String user, int bytes) {
@@ -243,7 +310,8 @@ class NodeLocalBrokerTest {
             "PLAINTEXT",
             new RequestDispatcher(Map.of(api, handler), RequestServices.NONE),
             List.of(loop.connection().eventLoop()),
-            memory));
+            memory,
+            clock));
   }
 
   private LedPartition serveWrites() {

@@ -1,5 +1,6 @@
 package dev.ritsem.client.admin;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,6 +27,6 @@ public final class PartitionsRejectedException extends ApiException {
 
   /** The error of each partition for which the operation failed. */
   public Map<TopicPartition, ApiException> failures() {
-    return Map.copyOf(failures);
+    return Collections.unmodifiableMap(failures);
   }
 }

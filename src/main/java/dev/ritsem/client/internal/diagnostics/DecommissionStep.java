@@ -5,6 +5,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.Quorum.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,7 +129,7 @@ public sealed interface DecommissionStep {
 
   private static @Nullable TopicPartition blocked(
       ClusterState state, List<TopicPartition> left, int node) {
-    Set<TopicPartition> wanted = Set.copyOf(left);
+    Set<TopicPartition> wanted = new HashSet<>(left);
     return state
         .partitions()
         .filter(one -> wanted.contains(one.id()))

@@ -2,6 +2,8 @@ package dev.ritsem.client.internal.group;
 
 import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.client.internal.consumer.Position;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +33,8 @@ public sealed interface GroupSubscriptionMode {
   record Partitions(Map<TopicPartition, Optional<Position>> starts)
       implements GroupSubscriptionMode {
     public Partitions {
-      starts = Map.copyOf(starts);
+      // Map.copyOf takes quadratic time for the partitions of topics with similar names.
+      starts = Collections.unmodifiableMap(new HashMap<>(starts));
     }
   }
 }

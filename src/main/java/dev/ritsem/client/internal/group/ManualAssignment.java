@@ -38,7 +38,7 @@ final class ManualAssignment implements GroupIdentity {
       Map<TopicPartition, Optional<Position>> chosen,
       MetadataCore metadata,
       long completeBeforeMs) {
-    this.partitions = Set.copyOf(chosen.keySet());
+    this.partitions = new HashSet<>(chosen.keySet());
     chosen.forEach(
         (partition, start) -> start.ifPresent(position -> starts.put(partition, position)));
     this.metadata = metadata;

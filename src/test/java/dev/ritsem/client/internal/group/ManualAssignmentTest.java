@@ -1,14 +1,18 @@
 package dev.ritsem.client.internal.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.MetadataLimits;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
+import dev.ritsem.client.internal.consumer.Position;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.transport.BrokerAddress;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +38,20 @@ class ManualAssignmentTest {
     MetadataResponseData response = new MetadataResponseData();
     response.topics().add(topic.setName("t"));
     metadata.onResponse(request, response, 0);
+  }
+
+  @Test
+  void thePartitionsOfTopicsWithSimilarNamesAreCopiedInLinearTime() {
+    Map<TopicPartition, Optional<Position>> starts = new HashMap<>();
+    for (int i = 0; i < 100_000; i++) {
+      starts.put(new TopicPartition("t" + (i / 100), i % 100), Optional.empty());
+    }
+
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(10),
+        () ->
+            new ManualAssignment(
+                new GroupSubscriptionMode.Partitions(starts).starts(), metadata, 1_000));
   }
 
   /** Otherwise the source would drop its position, and go on from a committed offset, or none. */

@@ -70,6 +70,7 @@ public final class HttpConsumer {
   private final Parts parts;
   private final String account;
   private final PolledGroupMember.Options membership;
+  private final UnansweredRequests unanswered;
 
   /** For the topics and partitions of the member. */
   private final SharedBudget<String>.Claim memory;
@@ -96,9 +97,11 @@ public final class HttpConsumer {
     this.options = options;
     this.parts = parts;
     this.account = owner.account();
+    NodeConnector node = parts.connectors().apply(owner);
+    this.unanswered = new UnansweredRequests(node.brokers());
     this.membership =
         new PolledGroupMember.Options(
-            parts.connectors().apply(owner),
+            new NodeConnector(unanswered, node.self(), node.nodeClock()),
             group,
             options.fromStart(),
             options.autoCommit(),
@@ -163,8 +166,17 @@ public final class HttpConsumer {
   }
 
   private CompletionStage<Void> join(Set<String> names) {
+    return replaceMember(
+        () -> PolledGroupMember.subscribe(membership, names, parts.materializer()));
+  }
+
+  private CompletionStage<Void> replaceMember(Supplier<PolledGroupMember> next) {
     return close()
-        .thenRun(() -> use(PolledGroupMember.subscribe(membership, names, parts.materializer())));
+        .thenRun(
+            () -> {
+              requireNotAborted();
+              use(next.get());
+            });
   }
 
   /** Follows the topics that match the pattern now, and asks the group for news. */
@@ -181,13 +193,10 @@ public final class HttpConsumer {
 
   /** Leaves the group, and reads these partitions regardless of its members. */
   CompletionStage<Void> assign(Set<TopicPartition> partitions) {
-    return close()
-        .thenRun(
-            () ->
-                use(
-                    partitions.isEmpty()
-                        ? null
-                        : PolledGroupMember.assign(membership, partitions, parts.materializer())));
+    return partitions.isEmpty()
+        ? closeMember()
+        : replaceMember(
+            () -> PolledGroupMember.assign(membership, partitions, parts.materializer()));
   }
 
   private void use(@Nullable PolledGroupMember next) {
@@ -314,9 +323,17 @@ public final class HttpConsumer {
   }
 
   /**
-   * Commits what is due and gives up the partitions, so that other members of the group get them.
+   * Closes the member and waits for its requests. Otherwise a client that replaces members or
+   * consumers in a loop would start work faster than the brokers finish it.
    */
   CompletionStage<Void> close() {
+    return closeMember().thenCompose(closed -> unanswered.ended());
+  }
+
+  /**
+   * Commits what is due and gives up the partitions, so that other members of the group get them.
+   */
+  private CompletionStage<Void> closeMember() {
     // Only a consumer with its own partitions can still commit after a failure.
     if (topics == null) {
       replaceFailedMember();

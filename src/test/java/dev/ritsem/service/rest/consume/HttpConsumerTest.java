@@ -20,12 +20,14 @@ import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,37 @@ class HttpConsumerTest {
           System.gc();
           assertThat(partition.get()).isNull();
         });
+  }
+
+  @Test
+  void anAssignmentWaitsForTheRequestsOfTheLastOne() {
+    assignAndUnsubscribe();
+
+    CompletableFuture<Void> next =
+        consumer.assign(Set.of(new TopicPartition("orders", 1))).toCompletableFuture();
+
+    assertWaitsForResponses(next);
+  }
+
+  @Test
+  void aDeletedConsumerEndsOnlyWithItsRequests() {
+    assignAndUnsubscribe();
+
+    assertWaitsForResponses(requests.close().toCompletableFuture());
+  }
+
+  private void assignAndUnsubscribe() {
+    assign();
+    awaitAsserted(() -> assertThat(responses).isNotEmpty());
+    consumer.assign(Set.of()).toCompletableFuture().join();
+  }
+
+  private void assertWaitsForResponses(CompletableFuture<?> operation) {
+    for (CompletableFuture<ApiMessage> response : List.copyOf(responses)) {
+      assertThat(operation).isNotDone();
+      response.completeExceptionally(new DisconnectException());
+    }
+    assertThat(operation).isCompleted();
   }
 
   private WeakReference<TopicPartition> assign() {

@@ -12,6 +12,7 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
+import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import dev.ritsem.testing.ManualClock;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,14 @@ class HttpConsumersTest {
       kit.spawn(
           HttpConsumers.create(
               new HttpConsumers.Parts(
-                  new HttpConsumer.Parts(null, null, owner -> null, null, null, null, null),
+                  new HttpConsumer.Parts(
+                      null,
+                      null,
+                      owner -> new NodeConnector(null, null, null),
+                      null,
+                      null,
+                      null,
+                      null),
                   memory,
                   new ManualClock(0),
                   null,

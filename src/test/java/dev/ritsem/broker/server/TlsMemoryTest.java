@@ -3,6 +3,7 @@ package dev.ritsem.broker.server;
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;

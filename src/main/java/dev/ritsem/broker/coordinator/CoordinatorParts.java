@@ -30,4 +30,5 @@ record CoordinatorParts<E, Q extends CoordinatorRequest, M extends CoordinatorSt
     MemoryBudget memory,
     MemoryUse use,
     AppendBacklog backlog,
+    WritePacing pacing,
     ConcurrentMap<Executor, Limiter<String>> loopTurns) {}

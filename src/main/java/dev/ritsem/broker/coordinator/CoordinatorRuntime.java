@@ -120,6 +120,7 @@ public final class CoordinatorRuntime<
             parts.memory(),
             parts.use(),
             new AppendBacklog(parts.memory().limit()),
+            new WritePacing(() -> parts.memory().used(parts.use())),
             new ConcurrentHashMap<>());
     ConcurrentMap<Integer, CoordinatorHandle> handles = new ConcurrentHashMap<>();
     UndeliveredMessages.listen(system);

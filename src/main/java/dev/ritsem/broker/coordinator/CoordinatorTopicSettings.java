@@ -61,7 +61,7 @@ public final class CoordinatorTopicSettings {
                     + " after the first start.")
             .addTo(all);
     this.segmentBytes =
-        Setting.ofInt(prefix + "segment.bytes", 104_857_600)
+        Setting.ofInt(prefix + "segment.bytes", 16_777_216)
             .atLeast(1)
             .documentation(
                 "Segment size of this coordinator's internal topic. Keep it small for fast"

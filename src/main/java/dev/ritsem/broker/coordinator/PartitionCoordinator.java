@@ -29,8 +29,10 @@ import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -192,6 +194,8 @@ final class PartitionCoordinator<
 
   private record GivenUp(Request message, Work work) implements Command, DeadLetterSuppression {}
 
+  private record PauseEnded(String account) implements Command {}
+
   private record AppendNext() implements Command {}
 
   private record AppendStored(Batch batch) implements Command {}
@@ -212,6 +216,9 @@ final class PartitionCoordinator<
   private final AppendQueue appends;
   private final AppendBacklog.Part backlog;
   private final RunningStateMachines<E, Q, M> machines;
+
+  /** The accounts that pause for {@link WritePacing}. Each has a timer for {@link PauseEnded}. */
+  private final Set<String> paced = new HashSet<>();
 
   /** Null if only the coordinator writes to its topic. */
   private @Nullable ClientRecords clientRecords;
@@ -268,6 +275,7 @@ final class PartitionCoordinator<
         .onMessage(Request.class, this::onRequest)
         .onMessage(NextTurn.class, this::onNextTurn)
         .onMessage(GivenUp.class, this::onGivenUp)
+        .onMessage(PauseEnded.class, this::onPauseEnded)
         .onMessage(AppendNext.class, message -> onAppendNext())
         .onMessage(AppendStored.class, this::onAppendStored)
         .onMessage(AppendEnded.class, this::onAppendEnded)
@@ -514,7 +522,13 @@ final class PartitionCoordinator<
     @Override
     public void offer(PendingWrite write) {
       appends.offer(write);
-      if (appends.isCrowdedBy(write.account())) {
+      long pauseMs =
+          shared.pacing().pauseMsAfter(write, partition.view(), shared.clock().nanoTime());
+      if (pauseMs > 0) {
+        paced.add(write.account());
+        timers.startSingleTimer(new PauseEnded(write.account()), Duration.ofMillis(pauseMs));
+      }
+      if (mustPause(write.account())) {
         turns.pause(write.account());
       }
       appendSoon();
@@ -534,6 +548,16 @@ final class PartitionCoordinator<
     public boolean hasRoomFor(String account, long bytes) {
       return backlog.hasRoomFor(account, bytes);
     }
+  }
+
+  private boolean mustPause(String account) {
+    return appends.isCrowdedBy(account) || paced.contains(account);
+  }
+
+  private Behavior<Command> onPauseEnded(PauseEnded ended) {
+    paced.remove(ended.account());
+    turns.resumeUnless(this::mustPause);
+    return this;
   }
 
   private Behavior<Command> onEndTransaction(EndTransaction request) {
@@ -569,7 +593,7 @@ final class PartitionCoordinator<
         append(batch, batch.batches());
       }
     }
-    turns.resumeUnless(appends::isCrowdedBy);
+    turns.resumeUnless(this::mustPause);
     return proceed();
   }
 

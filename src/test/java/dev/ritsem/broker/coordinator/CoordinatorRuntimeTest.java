@@ -695,6 +695,35 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void whileCompactionIsBehindAnAccountThatWritesMuchPausesAndOthersDoNot() {
+    serve(1);
+    partition.configure(
+        LogConfig.of(
+            Map.of("cleanup.policy", "compact", "max.message.bytes", "11000000"),
+            Settings.defaults()));
+    partition.reportSize(10_000_000_000L);
+    // A record of this entity takes a hundredth of a second of the quota.
+    String longId = entityId("g".repeat((int) WritePacing.BYTES_PER_SECOND / 100));
+    long third = 100 * WritePacing.BURST.toSeconds() / 3;
+    for (int i = 0; i < 3; i++) {
+      tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third).await();
+    }
+    assertThat(tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, 20).await())
+        .as("a pause ends")
+        .isEqualTo("3020");
+
+    AwaitedReply<Long> large = tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third);
+    Patience.await("the records are stored", () -> partition.logEnd() == 4_020);
+    AwaitedReply<Long> next = tellAs("greedy", ENTITY, Action.ADD, 1);
+
+    assertThat(tellAs("modest", ENTITY, Action.ADD, 10).await()).isEqualTo("10");
+    assertThat(List.of(large, next)).allMatch(AwaitedReply::isOpen);
+    partition.follow(2);
+    broker.elect(0, CoordinatorFixture.OTHER, 2);
+    assertThat(next.await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  @Test
   void oneAccountCannotTakeAllPlacesInTheQueue() {
     serve(1);
     CompletableFuture<Void> busy = new CompletableFuture<>();

@@ -54,6 +54,7 @@ final class FakePartition implements Partition {
   private long epochStart;
   private long highWatermark;
   private long logEnd;
+  private long reportedBytes;
   private boolean held;
   private @Nullable String lastAccount;
   private int lastTimeoutMs;
@@ -110,6 +111,11 @@ final class FakePartition implements Partition {
 
   synchronized void configure(LogConfig changed) {
     config = changed;
+  }
+
+  /** The size of the log, whatever it contains. */
+  synchronized void reportSize(long bytes) {
+    reportedBytes = bytes;
   }
 
   /** From now on appends are stored and not acknowledged. */
@@ -219,7 +225,7 @@ final class FakePartition implements Partition {
         : new PartitionView(
             role,
             leaderEpoch,
-            new View(List.copyOf(batches), highWatermark, logEnd),
+            new View(List.copyOf(batches), highWatermark, logEnd, reportedBytes),
             config,
             ErrorCode.NONE,
             epochStart);
@@ -319,7 +325,8 @@ final class FakePartition implements Partition {
   }
 
   /** The log at one moment; reads return one batch each. */
-  private record View(List<ByteBuffer> batches, long highWatermark, long logEndOffset)
+  private record View(
+      List<ByteBuffer> batches, long highWatermark, long logEndOffset, long sizeInBytes)
       implements LogView {
     @Override
     public long logStartOffset() {
@@ -383,11 +390,6 @@ final class FakePartition implements Partition {
     @Override
     public int segmentCount() {
       return 1;
-    }
-
-    @Override
-    public long sizeInBytes() {
-      return 0;
     }
   }
 

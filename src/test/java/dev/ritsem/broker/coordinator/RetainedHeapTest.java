@@ -490,6 +490,7 @@ class RetainedHeapTest {
                   memory,
                   MemoryUse.GROUPS,
                   new AppendBacklog(Long.MAX_VALUE),
+                  new WritePacing(() -> 0),
                   new ConcurrentHashMap<>()),
               factory,
               IMAGE,

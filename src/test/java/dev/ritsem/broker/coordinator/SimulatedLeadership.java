@@ -87,6 +87,7 @@ public final class SimulatedLeadership<
                 MemoryBudget.unlimited(),
                 MemoryUse.GROUPS,
                 new AppendBacklog(Long.MAX_VALUE),
+                new WritePacing(() -> 0),
                 new ConcurrentHashMap<>()),
             factory,
             ClusterImage.EMPTY,

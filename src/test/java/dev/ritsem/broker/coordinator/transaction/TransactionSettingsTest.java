@@ -32,7 +32,7 @@ class TransactionSettingsTest {
                 "cleanup.policy", "compact",
                 "compression.type", "uncompressed",
                 "min.insync.replicas", "2",
-                "segment.bytes", "104857600",
+                "segment.bytes", "16777216",
                 "unclean.leader.election.enable", "false"));
 
     CoordinatorTopic chosen =

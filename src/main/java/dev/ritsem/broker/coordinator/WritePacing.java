@@ -20,7 +20,7 @@ final class WritePacing {
 
   static final long BYTES_PER_SECOND = 1 << 20;
 
-  /** Longer than the cleaner's default backoff, so that busy applications do not wait for it. */
+  /** Covers the time in which the cleaner finishes with other logs. */
   static final Duration BURST = Duration.ofSeconds(30);
 
   /**

@@ -69,6 +69,8 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   private record ScanDue() implements Command {}
 
+  private record GrowthCheckDue() implements Command {}
+
   private record SpaceCheckDue() implements Command {}
 
   private record Scanned(List<Found> found, @Nullable Throwable fault) implements Command {}
@@ -103,6 +105,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private final Parts parts;
   private final TimerScheduler<Command> timers;
   private final LogWorkers workers;
+  private final InternalLogGrowth growth;
 
   /** Dynamic, like all settings below {@link CleanerSettings#ENABLE}. */
   private Settings settings;
@@ -131,6 +134,10 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
             parts.blockingIo(),
             parts.clock(),
             () -> parts.settings().get().get(CleanerSettings.IO_MAX_BYTES_PER_SECOND));
+    this.growth = new InternalLogGrowth(parts.registry());
+    if (settings.get(CleanerSettings.ENABLE)) {
+      timers.startTimerWithFixedDelay(new GrowthCheckDue(), InternalLogGrowth.INTERVAL);
+    }
     scheduleScan();
   }
 
@@ -145,6 +152,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return newReceiveBuilder()
         .onMessage(SpaceCheckDue.class, due -> onSpaceCheckDue())
         .onMessage(ScanDue.class, message -> onScanDue())
+        .onMessage(GrowthCheckDue.class, due -> growth.isQuick() ? onScanDue() : this)
         .onMessage(Scanned.class, this::onScanned)
         .onMessage(Ended.class, this::onEnded)
         .onMessage(Checkpointed.class, this::onCheckpointed)

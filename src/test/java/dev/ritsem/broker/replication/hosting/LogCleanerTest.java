@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
@@ -87,6 +88,36 @@ class LogCleanerTest {
       assertThat(size(partition)).isLessThanOrEqualTo(compacted);
       assertNewestOfEachKey(partition);
       assertThat(view(partition).logEndOffset()).isEqualTo(RECORDS);
+    }
+  }
+
+  /** The writers of such a log would be slowed down until the backoff ends. */
+  @Test
+  void anInternalLogThatGrowsQuicklyDoesNotWaitForTheBackoff() {
+    String name = SystemTopics.CONSUMER_OFFSETS;
+    TopicImage topic =
+        new TopicImage(
+            name,
+            TOPIC,
+            topic(TOPIC, name, "compact").partitions(),
+            Map.of("cleanup.policy", "compact", "segment.bytes", "1048576"));
+    try (ReplicationTestNode node =
+        ReplicationTestNode.withSettings(
+            settings(Map.of("log.cleaner.backoff.ms", "3600000")),
+            cluster().apply(new TopicCreated(topic)),
+            NioDisk.INSTANCE,
+            home,
+            List.of(home.resolve("data")),
+            clock)) {
+      Partition partition = node.leader(name, 0);
+      String value = "v".repeat(600_000);
+      append(partition, "key", bytes(value));
+      append(partition, "key", bytes(value));
+      Log log = Objects.requireNonNull(((ReplicaHandle) partition).status().log());
+      Patience.await("a segment is flushed", () -> log.cleaning().candidate(0).isWorthCleaning());
+      append(partition, "key", bytes(value));
+
+      Patience.await("it is compacted", () -> checkpoint().contains(name + " 0 "));
     }
   }
 

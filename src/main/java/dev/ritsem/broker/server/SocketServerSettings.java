@@ -101,10 +101,12 @@ public record SocketServerSettings(
           .build();
 
   static final Setting<Integer> BACKLOG =
-      Setting.ofInt("socket.listen.backlog.size", 50)
+      Setting.ofInt("socket.listen.backlog.size", 1024)
           .atLeast(1)
           .unit("connections")
-          .documentation("Maximum number of connections that wait to be accepted.")
+          .documentation(
+              "Maximum number of connections that wait to be accepted. The kernel drops further attempts,"
+                  + " which clients repeat after a second or more. Linux limits it to net.core.somaxconn.")
           .build();
 
   static final Setting<Integer> REQUEST_MAX_BYTES =

@@ -2,6 +2,7 @@ package dev.ritsem.testkit;
 
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.DiskFile;
+import dev.ritsem.broker.log.disk.KeptFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -79,6 +80,11 @@ public final class FailingDisk {
     @Override
     public DiskFile openForReading(Path file) throws IOException {
       return disk.openForReading(file);
+    }
+
+    @Override
+    public KeptFiles keptFiles() {
+      return disk.keptFiles();
     }
 
     @Override

@@ -128,7 +128,7 @@ public final class Log implements Checkpointed {
         new PublishedView.Source(
             id.topicPartition().toString(),
             this::config,
-            new RecentFiles(),
+            new RecentFiles(disk.keptFiles()),
             new ReadAheads(clock),
             new PublishedView.AttachedRemote(config.tieredEpoch()),
             () -> integrity().isInOtherTopic());

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.disk.KeptFiles;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -86,9 +87,7 @@ public record ConnectionLimits(
 
   /** The process's limit. A log that cannot open a file fails, so connections get half of it. */
   static int openFilesMax() {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-        ? (int) Math.min(Integer.MAX_VALUE, system.getMaxFileDescriptorCount())
-        : Integer.MAX_VALUE;
+    return KeptFiles.descriptorsMax();
   }
 
   /** How many files and sockets the process has open. Takes longer the more there are. */

@@ -3,6 +3,7 @@ package dev.ritsem.broker.log;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.disk.FileLockedException;
+import dev.ritsem.broker.log.disk.KeptFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -64,6 +65,7 @@ public final class SimulatedDisk implements Disk {
   private boolean refusesOpen;
   private int forces;
   private int openFiles;
+  private volatile KeptFiles keptFiles = new KeptFiles(Integer.MAX_VALUE);
 
   private static final class Inode {
     byte[] written = new byte[0];
@@ -274,6 +276,16 @@ public final class SimulatedDisk implements Disk {
   /** How many files are open. */
   public synchronized int openFiles() {
     return openFiles;
+  }
+
+  /** Sets the limit of the process for the logs that are opened from now on. */
+  public void limitDescriptors(int max) {
+    keptFiles = new KeptFiles(max);
+  }
+
+  @Override
+  public KeptFiles keptFiles() {
+    return keptFiles;
   }
 
   /** The bytes of a file as readers see them. */

@@ -24,6 +24,9 @@ public interface Disk {
    */
   DiskFile openForReading(Path file) throws IOException;
 
+  /** The limit on open files that all logs on this disk share. */
+  KeptFiles keptFiles();
+
   boolean exists(Path path) throws IOException;
 
   /** The size of the file that has this name now; -1 if there is none. */

@@ -40,6 +40,11 @@ public enum NioDisk implements Disk {
   }
 
   @Override
+  public KeptFiles keptFiles() {
+    return KeptFiles.OF_PROCESS;
+  }
+
+  @Override
   public boolean exists(Path path) {
     return Files.exists(path);
   }

@@ -7,6 +7,7 @@ import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.Removal;
 import dev.ritsem.broker.log.index.IndexFile;
 import dev.ritsem.broker.log.recovery.InterruptedSwap;
+import dev.ritsem.broker.log.recovery.TakeoverMark;
 import dev.ritsem.broker.log.segment.BatchScanner;
 import dev.ritsem.broker.log.segment.Damage;
 import dev.ritsem.broker.log.segment.DeletedSegments;
@@ -224,6 +225,7 @@ final class SegmentChain {
       remove(gone, aside, config, nowMs);
       // They must not reappear behind the gap that the next steps leave.
       disk.forceDirectory(directory);
+      TakeoverMark.lowerTo(disk, directory, kept.baseOffset());
     }
     // Readers of older views keep the old object and its file; appends go through a new one.
     Segment reopened = kept.reopened();
@@ -270,6 +272,7 @@ final class SegmentChain {
       throws IOException {
     endAppends();
     remove(segments, aside, config, nowMs);
+    TakeoverMark.lowerTo(disk, directory, 0);
     Segment only = Segment.create(disk, directory, offset, nowMs);
     activeFile = only.openForAppends();
     setSegments(SegmentList.copyOf(List.of(only)), only);

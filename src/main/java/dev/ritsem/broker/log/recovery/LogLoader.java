@@ -76,6 +76,9 @@ public final class LogLoader {
   /** Below this offset the leader epochs are those of the manifest. */
   private long journaledEpochsEnd;
 
+  /** The offset of the {@link TakeoverMark} before the recovery; 0 without one. */
+  private long takeoverOffset;
+
   private long logEndOffset;
   private boolean hasDoubtfulEnd;
   private boolean lacksJournal;
@@ -142,6 +145,10 @@ public final class LogLoader {
     if (segments.isEmpty()) {
       logEndOffset = state.logStartOffset();
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
+    }
+    long activeBaseOffset = segments.get(segments.size() - 1).baseOffset();
+    if (takeoverOffset > activeBaseOffset) {
+      TakeoverMark.lowerTo(disk, directory, activeBaseOffset);
     }
     if (setAside.ofRecovery() != null) {
       LOG.warn(
@@ -330,9 +337,10 @@ public final class LogLoader {
         ManifestCheck.of(
             disk, directory, state.manifest(), found, expected(files, found), setAside));
     segments.forEach(segment -> segment.setCreatedMs(nowMs));
-    if (found.size() > 1 && config.compacts() && isKafkas()) {
-      TakeoverMark.write(disk, directory, files.logs().lastKey());
-    }
+    takeoverOffset =
+        !found.isEmpty() && config.compacts() && isKafkas()
+            ? TakeoverMark.ensure(disk, directory, files)
+            : TakeoverMark.read(files);
   }
 
   private ManifestCheck.Expected expected(PartitionFiles files, List<Segment> found)
@@ -460,12 +468,6 @@ public final class LogLoader {
   private void recoverSegments(int from, long checksumsFrom) throws IOException {
     for (int i = from; i < segments.size(); i++) {
       Segment segment = segments.get(i);
-      if (i > from
-          && segment.baseOffset() != logEndOffset
-          && segment.baseOffset() > state.keptOffset()) {
-        setAsideFrom(i);
-        return;
-      }
       long endOffset =
           i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : SegmentBounds.OPEN_END;
       boolean wasDamaged = state.manifest().damagedSegments().contains(segment.baseOffset());
@@ -475,15 +477,29 @@ public final class LogLoader {
       boolean hasGaps = segment.mayHaveGaps() && mayHaveGaps();
       boolean endsLog =
           segments.subList(i + 1, segments.size()).stream().allMatch(one -> one.sizeInBytes() == 0);
+      boolean mayEndWithGap = endOffset <= takeoverOffset;
       SegmentRecovery recovery =
           new SegmentRecovery(
               segment,
               config,
               state,
               knownEpochs(),
-              new SegmentRecovery.Place(endOffset, hasGaps, endsLog));
+              new SegmentRecovery.Place(endOffset, hasGaps, endsLog, mayEndWithGap));
       logEndOffset = recovery.run(wasDamaged ? 0 : checksumsFrom);
       hasDoubtfulEnd |= recovery.hasDoubtfulEnd();
+      if (i + 1 < segments.size() && logEndOffset != endOffset) {
+        if (mayEndWithGap && segment.fileBytes() <= segment.sizeInBytes()) {
+          LOG.warn(
+              "{}: no segment has offsets {} to {}; accepting this as a gap of Apache Kafka's"
+                  + " compaction, as Kafka does",
+              directory,
+              logEndOffset,
+              endOffset - 1);
+        } else if (endOffset > state.keptOffset()) {
+          // Before the tail is cut: after a crash, only the tail tells this gap from Kafka's.
+          setAsideFrom(i + 1);
+        }
+      }
       setAside.addTail(segment, logEndOffset);
     }
     if (!segments.get(segments.size() - 1).isSizeKnown()) {

@@ -33,6 +33,7 @@ final class SegmentRecovery {
   private final long endOffset;
   private final boolean compacted;
   private final boolean endsLog;
+  private final boolean mayEndWithGap;
   private boolean hasDoubtfulEnd;
 
   /**
@@ -41,8 +42,9 @@ final class SegmentRecovery {
    * @param endOffset the base offset of the next segment, or {@link SegmentBounds#OPEN_END}
    * @param compacted whether gaps between the offsets of batches are usual
    * @param endsLog whether all later segments are empty
+   * @param mayEndWithGap whether Apache Kafka's compaction may have removed its last batches
    */
-  record Place(long endOffset, boolean compacted, boolean endsLog) {}
+  record Place(long endOffset, boolean compacted, boolean endsLog, boolean mayEndWithGap) {}
 
   SegmentRecovery(
       Segment segment, LogConfig config, OpenState state, KnownEpochs epochs, Place place) {
@@ -53,6 +55,7 @@ final class SegmentRecovery {
     this.endOffset = place.endOffset();
     this.compacted = place.compacted();
     this.endsLog = place.endsLog();
+    this.mayEndWithGap = place.mayEndWithGap();
   }
 
   /**
@@ -182,7 +185,8 @@ final class SegmentRecovery {
 
   /** Whether an unflushed segment lacks committed batches at its end, and another one follows. */
   private boolean lacksKeptEnd(long nextOffset) {
-    return nextOffset < endOffset
+    return !mayEndWithGap
+        && nextOffset < endOffset
         && endOffset > state.flushedOffset()
         && endOffset <= state.keptOffset();
   }

@@ -2,15 +2,17 @@ package dev.ritsem.broker.log.recovery;
 
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.LogFileNames;
+import dev.ritsem.broker.log.disk.Removal;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /**
  * The empty file {@code OFFSET.takeover}, which names the last segment that Apache Kafka wrote in a
  * compacted log. Kafka's compaction can end a segment before the next one begins, and ours never
- * does. So without a journal, a gap between two segments is a loss unless it lies below the mark.
+ * does. So a gap between two segments that no manifest explains is a loss unless it lies below the
+ * mark. The mark never lies beyond the active segment, so it covers no segment that Ritsem begins.
  */
-final class TakeoverMark {
+public final class TakeoverMark {
   private static final String SUFFIX = ".takeover";
 
   private TakeoverMark() {}
@@ -23,9 +25,30 @@ final class TakeoverMark {
         .orElse(0);
   }
 
-  /** Waits for the disk, because only the first start knows that Kafka has written the log. */
-  static void write(Disk disk, Path directory, long baseOffset) throws IOException {
-    disk.open(LogFileNames.file(directory, baseOffset, SUFFIX)).close();
+  /**
+   * Marks the last segment, and waits for the disk, because only the first start knows that Kafka
+   * has written the log. An existing mark stays: after a power loss, a log with segments of Ritsem
+   * can have Kafka's {@code partition.metadata} again.
+   *
+   * @return the offset of the mark
+   */
+  static long ensure(Disk disk, Path directory, PartitionFiles files) throws IOException {
+    long offset = files.namesEndingIn(SUFFIX).isEmpty() ? files.logs().lastKey() : read(files);
+    disk.open(LogFileNames.file(directory, offset, SUFFIX)).close();
     disk.forceDirectory(directory);
+    return offset;
+  }
+
+  /**
+   * Moves a later mark back to the new active segment of a log that was cut. Must be called before
+   * the next append. Lists the directory, and waits for the disk if the mark moves.
+   */
+  public static void lowerTo(Disk disk, Path directory, long baseOffset) throws IOException {
+    for (Disk.Entry file : disk.list(directory)) {
+      if (LogFileNames.offset(file.name(), SUFFIX).orElse(0) > baseOffset) {
+        Removal.rename(disk, file.path(), LogFileNames.file(directory, baseOffset, SUFFIX));
+        disk.forceDirectory(directory);
+      }
+    }
   }
 }

@@ -28,31 +28,37 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The first start on a partition of Apache Kafka, with any mix of message formats. Ritsem either
  * serves every record, or refuses a log with old messages before it has changed a byte. The gaps
- * that Kafka's compaction has left between segments are no damage, even after the journal is lost.
+ * that Kafka's compaction has left between segments are no damage, even after the journal is lost,
+ * whatever the age of the checkpoints, and wherever a crash interrupts the first start.
  */
 public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulationTest.Outcome> {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(1, 2), "orders", 0);
   private static final Path LOG_DIRECTORY = Path.of("/kafka");
   private static final Path PARTITION = LOG_DIRECTORY.resolve("orders-0");
+  private static final int CHANGES_BEFORE_CRASH_MAX = 50;
 
   /** What became of a log. */
   public enum Outcome {
     SERVED,
     SERVED_WITH_GAPS,
+    SERVED_UP_TO_TORN_SEGMENT,
     REFUSED_BY_CHECK,
     REFUSED_BY_NODE
   }
 
   public TakeoverSimulationTest() {
-    super(100);
+    super(300);
   }
 
   @Override
@@ -71,15 +77,12 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     }
   }
 
-  /**
-   * Some partitions are copied to a node by hand, without the check and Kafka's checkpoints. Those
-   * have no gaps: without a recovery point, a gap counts as the lost end of an unflushed segment.
-   */
+  /** Some partitions are copied to a node by hand, without the check and Kafka's checkpoints. */
   private static Outcome takeOver(Random random) throws IOException {
     KafkaLog kafka = new KafkaLog(random);
     Map<Path, ByteBuffer> before = kafka.files();
     Outcome outcome;
-    if (!kafka.hasGaps && random.nextInt(4) == 0) {
+    if (random.nextInt(4) == 0) {
       outcome = start(kafka, OpenState.UNKNOWN);
     } else if (new MessageFormatCheck(kafka.disk, List.of(LOG_DIRECTORY))
         .search(progress -> {})
@@ -99,10 +102,18 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
   private static Outcome start(KafkaLog kafka, OpenState state) throws IOException {
     Log log;
     try {
+      while (kafka.random.nextInt(3) > 0) {
+        startAndCrash(kafka, state);
+      }
       log = kafka.open(state);
     } catch (LogIoException refusal) {
       assertThat(refusal).hasMessageContaining("format v0 or v1");
       return Outcome.REFUSED_BY_NODE;
+    }
+    if (kafka.random.nextBoolean()) {
+      LogManifest journaled = log.integrity().manifest();
+      kafka.crash();
+      log = kafka.open(state.afterCrash().with(journaled, 0));
     }
     checkAndClose(log, kafka);
     kafka.disk.crash(kafka.random);
@@ -111,6 +122,25 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     verify(withoutJournal);
     checkAndClose(withoutJournal, kafka);
     return kafka.served();
+  }
+
+  /** The crash comes before any one change of the disk, or after the last. */
+  private static void startAndCrash(KafkaLog kafka, OpenState state) {
+    AtomicInteger changesLeft = new AtomicInteger(kafka.random.nextInt(CHANGES_BEFORE_CRASH_MAX));
+    kafka.disk.beforeChange(
+        () -> {
+          if (changesLeft.decrementAndGet() < 0) {
+            throw new CancellationException();
+          }
+        });
+    try {
+      kafka.open(state);
+    } catch (CancellationException crash) {
+      assertThat(changesLeft.get()).isNegative();
+    } finally {
+      kafka.disk.beforeChange(() -> {});
+    }
+    kafka.crash();
   }
 
   /** Without a journal, no reader passes a gap until its segment is verified. */
@@ -161,7 +191,14 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     private boolean hasGaps;
     private int magic = RecordBatch.MAGIC_V2;
     private boolean hasOldMessages;
-    private long activeBaseOffset;
+    private boolean hasTornClosedSegment;
+
+    /** The offsets that Kafka's recovery point has had. */
+    private final List<Long> recoveryPoints = new ArrayList<>();
+
+    private long nextOffset;
+
+    /** Where Kafka's own recovery ends the log: in the first torn segment. */
     private long endOffset;
 
     KafkaLog(Random random) throws IOException {
@@ -174,27 +211,33 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
           PARTITION.resolve(LogFileNames.PARTITION_METADATA),
           "version: 0\ntopic_id: " + ID.topicId());
       for (int left = random.nextInt(SEGMENTS_MAX); left >= 0; left--) {
-        writeSegment(/* isTorn= */ left == 0 && !stoppedCleanly && random.nextBoolean());
+        boolean isTorn = !stoppedCleanly && random.nextInt(left == 0 ? 2 : 4) == 0;
+        writeSegment(isTorn);
+        hasTornClosedSegment |= isTorn && left > 0;
       }
     }
 
     private void writeSegment(boolean isTorn) throws IOException {
-      if (isCompacted && endOffset > 0 && random.nextBoolean()) {
-        endOffset += 1 + random.nextInt(RECORDS_MAX);
+      long endBeforeGap = nextOffset;
+      if (isCompacted && nextOffset > 0 && random.nextBoolean()) {
+        nextOffset += 1 + random.nextInt(RECORDS_MAX);
         hasGaps = true;
       }
-      activeBaseOffset = endOffset;
+      long baseOffset = nextOffset;
       ByteArrayOutputStream segment = new ByteArrayOutputStream();
       for (int left = random.nextInt(BATCHES_MAX); left >= 0; left--) {
         segment.writeBytes(nextBatch());
       }
-      segment.writeTo(records);
-      if (isTorn) {
-        byte[] torn = OldMessages.of(magic, endOffset, 1, VALUE_BYTES_MAX);
-        segment.write(torn, 0, random.nextInt(torn.length));
+      if (!hasTornClosedSegment) {
+        segment.writeTo(records);
+        recoveryPoints.addAll(List.of(endBeforeGap, baseOffset));
+        endOffset = nextOffset;
       }
-      try (DiskFile file =
-          disk.open(LogFileNames.file(PARTITION, activeBaseOffset, LogFileNames.LOG))) {
+      if (isTorn) {
+        byte[] torn = OldMessages.of(magic, nextOffset++, 1, VALUE_BYTES_MAX);
+        segment.write(torn, 0, random.nextInt(1, torn.length));
+      }
+      try (DiskFile file = disk.open(LogFileNames.file(PARTITION, baseOffset, LogFileNames.LOG))) {
         file.write(ByteBuffer.wrap(segment.toByteArray()), 0);
         file.force();
       }
@@ -206,9 +249,9 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
         magic = random.nextInt(RecordBatch.MAGIC_V2 + 1);
       }
       hasOldMessages |= magic < RecordBatch.MAGIC_V2;
-      long baseOffset = endOffset;
+      long baseOffset = nextOffset;
       int count = 1 + random.nextInt(RECORDS_MAX);
-      endOffset += count;
+      nextOffset += count;
       return random.nextBoolean()
           ? OldMessages.compressed(magic, baseOffset, count)
           : OldMessages.of(magic, baseOffset, count, random.nextInt(VALUE_BYTES_MAX));
@@ -221,14 +264,27 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
       return Log.open(disk, PARTITION, ID, config, new ManualClock(0), state);
     }
 
+    void crash() {
+      if (random.nextBoolean()) {
+        disk.crash(random);
+      } else {
+        disk.killProcess();
+      }
+    }
+
     Outcome served() {
+      if (hasTornClosedSegment) {
+        return Outcome.SERVED_UP_TO_TORN_SEGMENT;
+      }
       return hasGaps ? Outcome.SERVED_WITH_GAPS : Outcome.SERVED;
     }
 
+    /** A killed broker leaves checkpoints of any age. */
     OpenState checkpoints() {
+      long recoveryPoint = recoveryPoints.get(random.nextInt(recoveryPoints.size()));
       return stoppedCleanly
           ? new OpenState(true, endOffset, 0, endOffset)
-          : new OpenState(false, activeBaseOffset, 0, random.nextLong(endOffset + 1));
+          : new OpenState(false, recoveryPoint, 0, random.nextLong(endOffset + 1));
     }
 
     Map<Path, ByteBuffer> files() throws IOException {

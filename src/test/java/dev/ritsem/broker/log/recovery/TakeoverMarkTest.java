@@ -1,0 +1,130 @@
+package dev.ritsem.broker.log.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.broker.log.LogFixture;
+import dev.ritsem.broker.log.TestBatches;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.log.disk.LogFileNames;
+import dev.ritsem.broker.log.manifest.OpenState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The mark excuses the gaps of Kafka's compaction, and no loss that a recovery can notice. */
+class TakeoverMarkTest extends LogFixture {
+  @Test
+  void aSegmentThatRitsemHasContinuedMustNotEndEarly() throws IOException {
+    writeAsKafka(0, 10);
+    log = open(OpenState.UNKNOWN);
+
+    assertThatALostEndCutsTheLog(11);
+  }
+
+  @Test
+  void aTruncationLowersTheMark() throws IOException {
+    writeAsKafka(0, 10, 20);
+    log = open(OpenState.UNKNOWN);
+
+    log.truncateTo(11);
+
+    assertThatALostEndCutsTheLog(11);
+  }
+
+  @Test
+  void aRecoveryThatCutsTheLogLowersTheMark() throws IOException {
+    writeAsKafka(0, 10, 20);
+    tear(10);
+    log = open(OpenState.UNKNOWN);
+
+    assertThatALostEndCutsTheLog(11);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLostChecksumOfTheTopicIdDoesNotRaiseTheMark(boolean hasGap) throws IOException {
+    writeAsKafka(hasGap ? new long[] {0, 10} : new long[] {10});
+    log = open(OpenState.UNKNOWN);
+
+    writeTopicIdAsKafka();
+
+    assertThatALostEndCutsTheLog(11);
+  }
+
+  @Test
+  void aTornSegmentEndsTheLogWhereverTheFirstStartIsKilled() throws IOException {
+    for (int changes = 0, left = -1; left < 0; changes++) {
+      writeAsKafka(0, 10, 20, 30);
+      tear(10);
+      AtomicInteger changesLeft = new AtomicInteger(changes);
+      disk.beforeChange(
+          () -> {
+            if (changesLeft.decrementAndGet() < 0) {
+              throw new CancellationException();
+            }
+          });
+      try {
+        log = open(OpenState.UNKNOWN);
+      } catch (CancellationException killed) {
+        assertThat(changesLeft.get()).isNegative();
+      }
+      left = changesLeft.get();
+      disk.beforeChange(() -> {});
+      disk.killProcess();
+
+      log = open(OpenState.UNKNOWN);
+
+      assertThat(log.view().logEndOffset()).as("killed after %d changes", changes).isEqualTo(11);
+    }
+  }
+
+  /** Appends to the active segment and the next, and loses what the first one has got. */
+  private void assertThatALostEndCutsTheLog(long endOffset) throws IOException {
+    assertThat(log.view().logEndOffset()).isEqualTo(endOffset);
+    Path active = log.published().segments().get(log.published().segmentCount() - 1).file().path();
+    byte[] before = disk.content(active);
+    append("lost");
+    log.roll();
+    append("after the loss");
+    disk.killProcess();
+    disk.put(active, before);
+
+    log = open(OpenState.UNKNOWN);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(endOffset);
+  }
+
+  /** Each segment has one record. */
+  private void writeAsKafka(long... baseOffsets) {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    disk.killProcess();
+    disk.loseDirectory(Path.of("/data"));
+    disk.createDirectories(DIRECTORY);
+    writeTopicIdAsKafka();
+    for (long baseOffset : baseOffsets) {
+      ByteBuffer batch = TestBatches.placed(baseOffset, 0, NOW_MS, "a");
+      byte[] bytes = new byte[batch.remaining()];
+      batch.get(bytes);
+      disk.put(LogFileNames.file(DIRECTORY, baseOffset, LogFileNames.LOG), bytes);
+    }
+  }
+
+  private void writeTopicIdAsKafka() {
+    disk.put(
+        DIRECTORY.resolve(LogFileNames.PARTITION_METADATA),
+        ("version: 0\ntopic_id: " + ID.topicId()).getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void tear(long baseOffset) throws IOException {
+    Path file = LogFileNames.file(DIRECTORY, baseOffset, LogFileNames.LOG);
+    disk.put(file, Arrays.copyOf(disk.content(file), disk.content(file).length + 20));
+  }
+}

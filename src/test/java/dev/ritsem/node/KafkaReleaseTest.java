@@ -3,8 +3,17 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.TopicId;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.Log;
+import dev.ritsem.broker.log.TestBatches;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.directory.LogDirectoryException;
+import dev.ritsem.broker.log.disk.AtomicFile;
+import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.node.internal.SystemResources;
 import dev.ritsem.node.internal.takeover.KafkaRelease;
@@ -32,12 +41,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Directories that were given to Apache Kafka keep what Kafka needs, whatever is called then. */
 @Tag("pre-merge")
 @Timeout(120)
 class KafkaReleaseTest {
   private static final String KAFKA_METADATA = "__cluster_metadata-0";
+  private static final TopicIdPartition PRICES =
+      new TopicIdPartition(new TopicId(1, 2), "prices", 0);
 
   @TempDir Path data;
 
@@ -88,6 +101,58 @@ class KafkaReleaseTest {
     try (StartedNode node = start()) {
       assertThat(ClusterContents.of(node.bootstrapServers())).containsExactlyElementsOf(contents);
     }
+  }
+
+  /** Kafka may compact a log that has no mark yet, or one whose topic gets another policy later. */
+  @ParameterizedTest
+  @CsvSource({"compact,compact", "delete,compact", "compact,delete"})
+  void aSecondTakeoverKeepsTheRecordsBehindNewGaps(String before, String after) throws Exception {
+    KafkaData.STOPPED.unpackTo(data);
+    approve();
+    start().close();
+    Path partition = Files.createDirectory(data.resolve("a/prices-0"));
+    Path topicId = partition.resolve(LogFileNames.PARTITION_METADATA);
+    String ofKafka = "version: 0\ntopic_id: " + PRICES.topicId();
+    Files.writeString(topicId, ofKafka);
+    writeSegments(partition, 0, 1);
+    assertThat(endWithoutCheckpoints(partition, before)).isEqualTo(2);
+
+    release();
+    release();
+    String released = Files.readString(topicId);
+    writeSegments(partition, 10, 20);
+
+    assertThat(endWithoutCheckpoints(partition, after)).isEqualTo(21);
+    assertThat(released).isEqualTo(ofKafka);
+    // The mark does not cover the segments that Ritsem begins from now on.
+    assertThat(partition)
+        .isDirectoryContaining("glob:**/00000000000000000020.takeover")
+        .isDirectoryNotContaining("regex:.*(?<!00020)[.]takeover");
+    assertThat(endWithoutCheckpoints(partition, after)).isEqualTo(21);
+  }
+
+  private static void writeSegments(Path partition, long... baseOffsets) throws IOException {
+    for (long baseOffset : baseOffsets) {
+      AtomicFile.replace(
+          NioDisk.INSTANCE,
+          LogFileNames.file(partition, baseOffset, LogFileNames.LOG),
+          TestBatches.placed(baseOffset, 0, 1, "a"));
+    }
+  }
+
+  private static long endWithoutCheckpoints(Path partition, String policy) {
+    LogConfig config = LogConfig.defaults().with(TopicSettings.CLEANUP_POLICY, List.of(policy));
+    Log log =
+        Log.open(
+            NioDisk.INSTANCE,
+            partition,
+            PRICES,
+            config,
+            SystemResources.REAL.clock(),
+            OpenState.UNKNOWN);
+    long end = log.view().logEndOffset();
+    log.close();
+    return end;
   }
 
   /** Two copies of a node stand for two nodes, of which one was stopped before the other. */

@@ -58,7 +58,7 @@ final class ForeignPartitions {
         anyForeign |= topic.isPresent() && topic.get().isKafkas();
       }
     }
-    // Partitions that Ritsem had before keep their checksum when Kafka continues with them.
+    // Beside Kafka's metadata, a partition with a checksum does not make the directory ours.
     if (names.isEmpty() || (anyOwn && !names.contains(KAFKA_METADATA))) {
       return Optional.empty();
     }

@@ -54,7 +54,22 @@ public final class PartitionMetadataFile {
       throw new IOException(
           "it belongs to topic id %s, not %s".formatted(found.get().id(), id.topicId()));
     } else if (found.get().checksum() != Checksum.CONFIRMED) {
-      addChecksum(disk, file, content(id.topicId()));
+      overwrite(disk, file, content(id.topicId()));
+    }
+  }
+
+  /**
+   * Cuts the checksum off the file of a log that Apache Kafka gets, so that the next takeover knows
+   * the log as Kafka's. Waits for the disk.
+   */
+  public static void release(Disk disk, Path directory) throws IOException {
+    Optional<StoredTopicId> found = read(disk, directory);
+    if (found.isPresent()) {
+      Path file = directory.resolve(LogFileNames.PARTITION_METADATA);
+      if (!found.get().isKafkas()) {
+        overwrite(disk, file, kafkasContent(found.get().id().toString()));
+      }
+      AtomicFile.force(disk, file);
     }
   }
 
@@ -64,11 +79,11 @@ public final class PartitionMetadataFile {
   }
 
   /**
-   * Adds the line in place and without waiting for the disk, because a takeover from Kafka does so
+   * Adds or cuts the checksum in place and without waiting for the disk, because a takeover adds it
    * for each partition. The bytes before it stay the same. So a crash of the machine leaves the old
    * content, the new, or a last line without its end, which does not count.
    */
-  private static void addChecksum(Disk disk, Path file, String content) throws IOException {
+  private static void overwrite(Disk disk, Path file, String content) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
     try (DiskFile target = disk.open(file)) {
       target.write(bytes, 0);
@@ -79,7 +94,11 @@ public final class PartitionMetadataFile {
   private static String content(TopicId topicId) {
     // Formatting took a hundredth of the creation of a topic.
     String id = topicId.toString();
-    return VERSION_LINE + "\n" + TOPIC_ID + " " + id + "\n" + CHECKSUM + " " + checksum(id) + "\n";
+    return kafkasContent(id) + "\n" + CHECKSUM + " " + checksum(id) + "\n";
+  }
+
+  private static String kafkasContent(String topicId) {
+    return VERSION_LINE + "\n" + TOPIC_ID + " " + topicId;
   }
 
   private static long checksum(String topicId) {

@@ -10,10 +10,14 @@ import java.nio.file.Path;
  * The empty file {@code OFFSET.takeover}, which names the last segment that Apache Kafka wrote in a
  * compacted log. Kafka's compaction can end a segment before the next one begins, and ours never
  * does. So a gap between two segments that no manifest explains is a loss unless it lies below the
- * mark. The mark never lies beyond the active segment, so it covers no segment that Ritsem begins.
+ * mark. The mark of an open log never lies beyond the active segment, so it covers no segment that
+ * Ritsem begins.
  */
 public final class TakeoverMark {
   private static final String SUFFIX = ".takeover";
+
+  /** Beyond every base offset, and below the open end of the last segment. */
+  private static final long ALL_SEGMENTS = Long.MAX_VALUE - 1;
 
   private TakeoverMark() {}
 
@@ -37,6 +41,22 @@ public final class TakeoverMark {
     disk.open(LogFileNames.file(directory, offset, SUFFIX)).close();
     disk.forceDirectory(directory);
     return offset;
+  }
+
+  /**
+   * Extends an existing mark to all segments of a log that Kafka gets back. The next start lowers
+   * it to the active segment. Waits for the disk if there is a mark.
+   */
+  public static void release(Disk disk, Path directory) throws IOException {
+    Path extended = LogFileNames.file(directory, ALL_SEGMENTS, SUFFIX);
+    for (Disk.Entry file : disk.list(directory)) {
+      if (LogFileNames.offset(file.name(), SUFFIX).isPresent()) {
+        if (!file.path().equals(extended)) {
+          Removal.rename(disk, file.path(), extended);
+        }
+        disk.forceDirectory(directory);
+      }
+    }
   }
 
   /**

@@ -8,7 +8,9 @@ import dev.ritsem.broker.log.directory.LogDirectoryException;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.manifest.ManifestMark;
+import dev.ritsem.broker.log.manifest.PartitionMetadataFile;
 import dev.ritsem.broker.log.recovery.PartitionFiles;
+import dev.ritsem.broker.log.recovery.TakeoverMark;
 import dev.ritsem.broker.metadata.broker.Endpoint;
 import dev.ritsem.broker.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.broker.server.SocketServerSettings;
@@ -176,7 +178,7 @@ public final class KafkaRelease {
       if (!released) {
         AtomicFile.replaceDurably(disk, first.resolve(MARK), MARK_TEXT);
       }
-      removeManifestMarks(locked);
+      releaseLogs(locked);
       removeOwnFiles(first);
       Path forOthers = first.resolve(ReleasedMetadata.FILE_NAME);
       return new Released(findings, disk.exists(forOthers) ? forOthers : null);
@@ -221,13 +223,15 @@ public final class KafkaRelease {
     }
   }
 
-  private void removeManifestMarks(LogDirectories locked) throws IOException {
+  private void releaseLogs(LogDirectories locked) throws IOException {
     List<Path> usable = new ArrayList<>(locked.paths());
     usable.removeAll(locked.offline());
     for (Path directory : usable) {
       for (Disk.Entry entry : disk.list(directory)) {
         if (entry.directory() && PARTITION.matcher(entry.name()).matches()) {
           ManifestMark.removeFrom(disk, entry.path());
+          TakeoverMark.release(disk, entry.path());
+          PartitionMetadataFile.release(disk, entry.path());
         }
       }
     }

@@ -82,6 +82,8 @@ class HashKeyRules {
           "ConfigDescriptions$Described",
           // The metrics whose number is up to clients have a limit.
           "MetricName",
+          // It contains a task, which has the hash of its identity.
+          "Limiter$Waiting",
           // Its tables are sorted.
           "Member");
 

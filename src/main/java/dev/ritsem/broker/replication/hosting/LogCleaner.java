@@ -152,7 +152,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return newReceiveBuilder()
         .onMessage(SpaceCheckDue.class, due -> onSpaceCheckDue())
         .onMessage(ScanDue.class, message -> onScanDue())
-        .onMessage(GrowthCheckDue.class, due -> growth.isQuick() ? onScanDue() : this)
+        .onMessage(GrowthCheckDue.class, due -> onGrowthCheckDue())
         .onMessage(Scanned.class, this::onScanned)
         .onMessage(Ended.class, this::onEnded)
         .onMessage(Checkpointed.class, this::onCheckpointed)
@@ -161,6 +161,10 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   }
 
   // Which logs.
+
+  private Behavior<Command> onGrowthCheckDue() {
+    return growth.isQuick() ? onScanDue() : this;
+  }
 
   private Behavior<Command> onScanDue() {
     settings = parts.settings().get();

@@ -15,6 +15,12 @@ public sealed interface RegistryEvent {
   /** The versions of a subject up to this one were deleted. */
   record SubjectDeleted(String subject, int lastVersion) implements RegistryEvent {}
 
+  /**
+   * A subject has lost its last version: the tombstone for its {@link SubjectDeleted} record. It
+   * changes no state.
+   */
+  record SubjectRemoved(String subject) implements RegistryEvent {}
+
   /** All deleted versions of a subject are gone for good. */
   record SubjectCleared(String subject) implements RegistryEvent {}
 

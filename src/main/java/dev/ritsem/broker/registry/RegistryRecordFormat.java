@@ -17,6 +17,7 @@ import dev.ritsem.broker.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.broker.registry.RegistryEvent.SettingStored;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectCleared;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
+import dev.ritsem.broker.registry.RegistryEvent.SubjectRemoved;
 import dev.ritsem.wire.transport.BoundedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -105,7 +106,10 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
       return schemaKey(removed.subject(), removed.version());
     }
     if (event instanceof SubjectDeleted deleted) {
-      return bytes(key("DELETE_SUBJECT", deleted.subject()).put("magic", 0));
+      return deletionKey(deleted.subject());
+    }
+    if (event instanceof SubjectRemoved removed) {
+      return deletionKey(removed.subject());
     }
     if (event instanceof SubjectCleared cleared) {
       return bytes(key("CLEAR_SUBJECT", cleared.subject()).put("magic", 0));
@@ -124,6 +128,10 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
 
   private static byte[] schemaKey(String subject, int version) {
     return bytes(key("SCHEMA", subject).put(VERSION, version).put("magic", 1));
+  }
+
+  private static byte[] deletionKey(String subject) {
+    return bytes(key("DELETE_SUBJECT", subject).put("magic", 0));
   }
 
   private static byte[] settingKey(SettingKind kind, String subject) {
@@ -232,7 +240,9 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
             : new SchemaStored(schema(subject, version, value));
       }
       case "DELETE_SUBJECT" ->
-          value == null ? null : new SubjectDeleted(subject, value.path(VERSION).asInt());
+          value == null
+              ? new SubjectRemoved(subject)
+              : new SubjectDeleted(subject, value.path(VERSION).asInt());
       case "CLEAR_SUBJECT" -> value == null ? null : new SubjectCleared(subject);
       case "CONFIG" -> setting(SettingKind.CONFIG, subject, value);
       case "MODE" -> setting(SettingKind.MODE, subject, value);

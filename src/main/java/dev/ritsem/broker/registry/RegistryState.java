@@ -10,6 +10,7 @@ import dev.ritsem.broker.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.broker.registry.RegistryEvent.SettingStored;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectCleared;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
+import dev.ritsem.broker.registry.RegistryEvent.SubjectRemoved;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -142,6 +143,9 @@ public record RegistryState(
         }
       }
       return state;
+    }
+    if (event instanceof SubjectRemoved) {
+      return this;
     }
     if (event instanceof SubjectCleared cleared) {
       RegistryState state = this;

@@ -6,6 +6,7 @@ import dev.ritsem.broker.registry.RegistryEvent.SchemaStored;
 import dev.ritsem.broker.registry.RegistryEvent.SettingKind;
 import dev.ritsem.broker.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
+import dev.ritsem.broker.registry.RegistryEvent.SubjectRemoved;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -240,12 +241,14 @@ final class SchemaControl {
             });
   }
 
-  /** With its last version, a subject loses its settings, too. */
+  /** With its last version, a subject loses its settings and the record of its deletion, too. */
   private static List<RegistryEvent> removal(
       RegistryState state, Subject subject, List<SchemaVersion> versions) {
     List<RegistryEvent> events = new ArrayList<>();
     versions.forEach(one -> events.add(new SchemaRemoved(one.subject(), one.version())));
     if (versions.size() == subject.versions().size()) {
+      // Not earlier: the records of soft-deleted versions can still say that they are live.
+      events.add(new SubjectRemoved(subject.name()));
       for (SettingKind kind : SettingKind.values()) {
         if (state.settings(kind).get(subject.name()) != null) {
           events.add(new SettingRemoved(kind, subject.name()));

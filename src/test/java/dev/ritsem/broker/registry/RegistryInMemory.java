@@ -108,16 +108,21 @@ final class RegistryInMemory implements RegistryWriter {
 
   /** The same after a compaction, which keeps the last record of each key. */
   RegistryState replayedAfterCompaction() {
+    return replay(compacted());
+  }
+
+  /** The records that no compaction removes. */
+  List<Map.Entry<String, String>> compacted() {
     Map<String, String> last = new LinkedHashMap<>();
     for (Map.Entry<String, String> one : log) {
       last.remove(one.getKey());
       last.put(one.getKey(), one.getValue());
     }
     last.values().removeIf(value -> value == null);
-    return replay(List.copyOf(last.entrySet()));
+    return List.copyOf(last.entrySet());
   }
 
-  private RegistryState replay(List<Map.Entry<String, String>> records) {
+  RegistryState replay(List<Map.Entry<String, String>> records) {
     RegistryState read = RegistryState.EMPTY;
     for (Map.Entry<String, String> one : records) {
       RegistryEvent event =

@@ -33,8 +33,8 @@ class RegistryStateMachineTest {
 
   @Test
   void aSubjectThatIsTooLargeForOneBatchIsDeletedByVersion() {
-    driver.limitBatches(5_000);
-    driver.limitWrites(5_000);
+    driver.limitBatches(6_000);
+    driver.limitWrites(6_000);
     String subject = "s".repeat(1_000);
     SchemaContent content = new SchemaContent(SchemaContent.AVRO, "\"int\"", List.of(), null, null);
     for (int i = 1; i <= 5; i++) {

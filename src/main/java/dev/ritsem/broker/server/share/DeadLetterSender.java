@@ -47,6 +47,12 @@ final class DeadLetterSender {
   private volatile Waiter step = () -> {};
 
   /**
+   * The most letters that a step takes, so that it does not build a full batch again for a topic
+   * that accepts only small ones. Only {@link #adaptLettersMax} changes it.
+   */
+  private volatile int lettersMax = Integer.MAX_VALUE;
+
+  /**
    * @param next the first dead letters that are not written yet
    * @param written receives those that are written now
    */
@@ -96,7 +102,8 @@ final class DeadLetterSender {
   /** Returns the letters that are written. They are listed only now, when they are charged. */
   private CompletionStage<List<GivenUpRecord>> write(
       DeadLetterQueue.Target target, BackgroundWork<String>.Turn turn) {
-    List<GivenUpRecord> letters = next.get();
+    List<GivenUpRecord> waiting = next.get();
+    List<GivenUpRecord> letters = waiting.subList(0, Math.min(waiting.size(), lettersMax));
     if (letters.isEmpty()) {
       return CompletableFuture.completedStage(letters); // another broker leads now
     }
@@ -104,7 +111,18 @@ final class DeadLetterSender {
     return parts
         .deadLetters()
         .write(key, account, target, partition, letters, bytesMax, turn::resize)
-        .thenApply(count -> letters.subList(0, count));
+        .thenApply(
+            count -> {
+              adaptLettersMax(letters.size(), count);
+              return letters.subList(0, count);
+            });
+  }
+
+  /** Allows twice what has fitted, so that batches grow again after one large record. */
+  private void adaptLettersMax(int offered, int done) {
+    if (done > 0) {
+      lettersMax = done < offered ? 2 * done : Math.max(lettersMax, 2 * done);
+    }
   }
 
   /** A record that no batch may hold would be copied only to be refused. */

@@ -61,6 +61,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
@@ -71,6 +72,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
 import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
 import org.junit.jupiter.api.Test;
@@ -109,6 +111,10 @@ class ShareCostsTest {
   private final List<Long> delaysMs = new ArrayList<>();
   private boolean isCoordinatorDown;
   private int refusedCalls;
+
+  /** The dead-letter topic rejects a batch with more records. With 0, it does not respond. */
+  private int lettersPerBatchMax;
+
   private long readMs;
   private int reads;
 
@@ -170,7 +176,7 @@ class ShareCostsTest {
             clock));
   }
 
-  /** Every share partition starts at offset 0. Dead letters get no response. */
+  /** Every share partition starts at offset 0. By default, dead letters get no response. */
   private CompletionStage<ApiMessage> answer(ApiMessage request) {
     CompletableFuture<ApiMessage> response = new CompletableFuture<>();
     if (isCoordinatorDown) {
@@ -181,6 +187,10 @@ class ShareCostsTest {
       letters.add(
           WireRecords.bytesOf(
               produce.topicData().iterator().next().partitionData().get(0).records()));
+      if (lettersPerBatchMax > 0) {
+        boolean fits = letterCounts().get(letters.size() - 1) <= lettersPerBatchMax;
+        response.complete(produced(fits ? Errors.NONE : Errors.MESSAGE_TOO_LARGE));
+      }
     } else if (request instanceof ReadShareGroupStateRequestData) {
       unanswered.add(
           () ->
@@ -190,6 +200,20 @@ class ShareCostsTest {
       response.complete(WriteShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0));
     }
     return response;
+  }
+
+  private static ProduceResponseData produced(Errors error) {
+    var topic = new ProduceResponseData.TopicProduceResponse();
+    topic
+        .partitionResponses()
+        .add(new ProduceResponseData.PartitionProduceResponse().setErrorCode(error.code()));
+    ProduceResponseData response = new ProduceResponseData();
+    response.responses().add(topic);
+    return response;
+  }
+
+  private List<Integer> letterCounts() {
+    return letters.stream().map(batch -> RecordBatch.at(batch, 0).recordsCount()).toList();
   }
 
   @Test
@@ -662,6 +686,27 @@ class ShareCostsTest {
     assertThat(RecordIterator.toList(RecordBatch.at(letters.get(0), 0)).get(0).headers())
         .extracting(RecordHeader::key)
         .contains("ritsem.dead.letter.omitted");
+  }
+
+  @Test
+  void batchesOfDeadLettersStayNearTheSizeThatFitsAndGrowAgain() {
+    IntStream.range(0, 20).forEach(i -> log.append(Compression.NONE, 1));
+    lettersPerBatchMax = 1;
+
+    rejectUpTo(9);
+
+    assertThat(letterCounts()).filteredOn(count -> count == 1).hasSize(10);
+    assertThat(letterCounts()).filteredOn(count -> count > 2).containsExactly(10, 5);
+
+    letters.clear();
+    lettersPerBatchMax = 10;
+    fetch(request(2, 0));
+    var rejected = List.of(new AcknowledgedRange(10, 19, List.of(AcknowledgeType.REJECT)));
+    var result = share("g", 0, "mallory").acknowledge("member", rejected).toCompletableFuture();
+    finishWork();
+
+    assertThat(result).isCompletedWithValue(ErrorCode.NONE);
+    assertThat(letterCounts()).containsExactly(2, 4, 4);
   }
 
   @Test

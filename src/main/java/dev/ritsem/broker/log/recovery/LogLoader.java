@@ -487,24 +487,38 @@ public final class LogLoader {
               new SegmentRecovery.Place(endOffset, hasGaps, endsLog, mayEndWithGap));
       logEndOffset = recovery.run(wasDamaged ? 0 : checksumsFrom);
       hasDoubtfulEnd |= recovery.hasDoubtfulEnd();
-      if (i + 1 < segments.size() && logEndOffset != endOffset) {
-        if (mayEndWithGap && segment.fileBytes() <= segment.sizeInBytes()) {
-          LOG.warn(
-              "{}: no segment has offsets {} to {}; accepting this as a gap of Apache Kafka's"
-                  + " compaction, as Kafka does",
-              directory,
-              logEndOffset,
-              endOffset - 1);
-        } else if (endOffset > state.keptOffset()) {
-          // Before the tail is cut: after a crash, only the tail tells this gap from Kafka's.
-          setAsideFrom(i + 1);
-        }
+      boolean endsEarly = i + 1 < segments.size() && logEndOffset != endOffset;
+      if (endsEarly && mayEndWithGap && segment.fileBytes() <= segment.sizeInBytes()) {
+        LOG.warn(
+            "{}: no segment has offsets {} to {}; accepting this as a gap of Apache Kafka's"
+                + " compaction, as Kafka does",
+            directory,
+            logEndOffset,
+            endOffset - 1);
+      } else if (endsEarly && endOffset > state.keptOffset()) {
+        endLogWith(i, mayEndWithGap);
+      } else {
+        setAside.addTail(segment, logEndOffset);
       }
-      setAside.addTail(segment, logEndOffset);
     }
     if (!segments.get(segments.size() - 1).isSizeKnown()) {
       // Appends would land among the bytes that the repair replaces.
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
+    }
+  }
+
+  /**
+   * Sets a segment's tail and all later segments aside. The tail goes first, so that nothing has
+   * changed if the disk has no room for its copy. In a log of Kafka it goes last: after a crash,
+   * only the tail tells the gap from one of Kafka's compaction.
+   */
+  private void endLogWith(int index, boolean mayEndWithGap) throws IOException {
+    if (mayEndWithGap) {
+      setAsideFrom(index + 1);
+      setAside.addTail(segments.get(index), logEndOffset);
+    } else {
+      setAside.addTail(segments.get(index), logEndOffset);
+      setAsideFrom(index + 1);
     }
   }
 

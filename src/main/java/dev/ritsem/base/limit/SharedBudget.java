@@ -1,11 +1,14 @@
 package dev.ritsem.base.limit;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,9 @@ public final class SharedBudget<K> {
   /** The reserve holds the ordinary requests of a heavy owner, of the node's work, and one more. */
   private static final int RESERVED_REQUESTS = 3;
 
+  /** Bounds the search for a loser among the claims before a login. */
+  private static final int OLDEST_COMPARED = 128;
+
   private final long ownerLimit;
   private final long ordinary;
   private final BackgroundWork<K> background = new BackgroundWork<>(this);
@@ -48,6 +54,9 @@ public final class SharedBudget<K> {
   /** Numbers claims and owners, the oldest lowest. A sorted set drops what compares as equal. */
   private long numbers;
 
+  /** Counts the claims before a login. Nothing else makes them older. */
+  private long arrivals;
+
   private final Map<K, Owner> owners = new HashMap<>();
 
   /** The owners with claims that can be taken back. */
@@ -55,6 +64,9 @@ public final class SharedBudget<K> {
       new TreeSet<>(
           Comparator.comparingLong((Owner owner) -> -owner.weight())
               .thenComparingLong(owner -> owner.number));
+
+  private final TreeSet<Claim> oldestBeforeLogin =
+      new TreeSet<>(Comparator.comparingLong(claim -> claim.number));
 
   private final class Owner {
     private final K key;
@@ -95,6 +107,8 @@ public final class SharedBudget<K> {
     private volatile boolean lost;
     private boolean released;
     private boolean isOfBackground;
+    private boolean isBeforeLogin;
+    private long arrival;
 
     /** What it was given of the reserve. It takes no more of that when it grows. */
     private long ofReserve;
@@ -124,9 +138,18 @@ public final class SharedBudget<K> {
       }
     }
 
-    /** Belongs to another owner from now on. */
+    /** Belongs to another owner from now on, and its age does not count. */
     public void moveTo(K another) {
-      change(() -> set(another, amount));
+      change(
+          () -> {
+            oldestBeforeLogin.remove(this);
+            isBeforeLogin = false;
+            set(another, amount);
+          });
+    }
+
+    private double timesAge(long held) {
+      return (double) held * (arrivals - arrival + 1);
     }
 
     public long amount() {
@@ -189,6 +212,22 @@ public final class SharedBudget<K> {
    */
   public Claim claim(K owner, long amount, Runnable onLost) {
     return open(owner, amount, onLost);
+  }
+
+  /**
+   * The same for a client that has yet to log in, until the claim is {@linkplain Claim#moveTo
+   * moved}. With many addresses, clients that only hold on can each be lighter than one that logs
+   * in. So among these claims, amounts are multiplied by the age: the number of newer ones.
+   */
+  public Claim claimBeforeLogin(K owner, long amount, Runnable onLost) {
+    Claim claim = claim(owner, 0, onLost);
+    change(
+        () -> {
+          claim.isBeforeLogin = true;
+          claim.arrival = ++arrivals;
+          claim.set(owner, amount);
+        });
+    return claim;
   }
 
   /** Holds a part for work that cannot be interrupted, even beyond the limit. */
@@ -295,14 +334,36 @@ public final class SharedBudget<K> {
     synchronized (this) {
       change.run();
       while (!largestOwners.isEmpty() && holdsTooMuch(largestOwners.first())) {
-        Claim largest = largestOwners.first().largestClaims.first();
-        largest.set(largest.owner, 0);
-        largest.lost = true;
+        Claim loser = loserFor(largestOwners.first());
+        loser.set(loser.owner, 0);
+        loser.lost = true;
         lostClaims++;
-        losers.add(largest.onLost);
+        losers.add(loser.onLost);
       }
     }
     losers.forEach(Runnable::run);
+  }
+
+  /** Before a login, an older claim may go instead of the largest one of the heaviest owner. */
+  private Claim loserFor(Owner heaviest) {
+    Claim largest = heaviest.largestClaims.first();
+    if (!largest.isBeforeLogin || heaviest.amount > ownerLimit) {
+      return largest;
+    }
+    List<Claim> candidates =
+        Stream.concat(oldestBeforeLogin.stream().limit(OLDEST_COMPARED), Stream.of(largest))
+            .toList();
+    K owner =
+        Collections.max(
+                candidates,
+                Comparator.comparingDouble(
+                    claim ->
+                        claim.timesAge(Objects.requireNonNull(owners.get(claim.owner)).amount)))
+            .owner;
+    return candidates.stream()
+        .filter(claim -> claim.owner.equals(owner))
+        .max(Comparator.comparingDouble(claim -> claim.timesAge(claim.amount)))
+        .orElseThrow();
   }
 
   /** A heavier owner may have only pins left, for which this one must not pay. */
@@ -329,8 +390,14 @@ public final class SharedBudget<K> {
       pinnedInReserve += sign * claim.ofReserve;
     } else if (sign > 0) {
       owner.largestClaims.add(claim);
+      if (claim.isBeforeLogin) {
+        oldestBeforeLogin.add(claim);
+      }
     } else {
       owner.largestClaims.remove(claim);
+      if (claim.isBeforeLogin) {
+        oldestBeforeLogin.remove(claim);
+      }
     }
     if (!owner.largestClaims.isEmpty()) {
       largestOwners.add(owner);

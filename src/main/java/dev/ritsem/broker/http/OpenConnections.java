@@ -41,6 +41,10 @@ final class OpenConnections {
   private static final AttributeKey<String> USER =
       AttributeKey.valueOf(OpenConnections.class, "user");
 
+  /** What TLS holds for a connection; null without TLS. */
+  private static final AttributeKey<SharedBudget<String>.Claim> TLS_MEMORY =
+      AttributeKey.valueOf(OpenConnections.class, "tlsMemory");
+
   private final SharedBudget<String> unread = new SharedBudget<>(UNREAD_MAX);
   private final SharedBudget<String> loggingIn = new SharedBudget<>(LOGGING_IN_MAX);
 
@@ -81,7 +85,16 @@ final class OpenConnections {
         && channel.attr(PLACE).get() != null) {
       channel.attr(USER).set(user.toString());
       move(channel, users, user.toString(), () -> close(channel));
+      SharedBudget<String>.Claim tls = channel.attr(TLS_MEMORY).get();
+      if (tls != null) {
+        tls.moveTo(user.toString());
+      }
     }
+  }
+
+  /** After a login, the user pays, so that a flood of handshakes does not end its connection. */
+  static void passToUser(Channel channel, SharedBudget<String>.Claim tlsMemory) {
+    channel.attr(TLS_MEMORY).set(tlsMemory);
   }
 
   static boolean hasUser(Channel channel) {
@@ -113,7 +126,12 @@ final class OpenConnections {
       Channel channel, SharedBudget<String> places, String owner, Runnable onLost) {
     release(channel);
     if (channel.isOpen()) {
-      channel.attr(PLACE).set(places.claim(owner, 1, onLost));
+      channel
+          .attr(PLACE)
+          .set(
+              hasUser(channel)
+                  ? places.claim(owner, 1, onLost)
+                  : places.claimBeforeLogin(owner, 1, onLost));
     }
   }
 

@@ -48,15 +48,15 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
     if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
       InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
       Channel channel = context.channel();
+      LongConsumer held = claimFor(channel)::add;
       SslHandler tls =
-          new CompactingSslHandler(
-              login.newEngine(client), ImmediateExecutor.INSTANCE, recordMemory(channel));
+          new CompactingSslHandler(login.newEngine(client), ImmediateExecutor.INSTANCE, held);
       tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
       context
           .pipeline()
           .addAfter(context.name(), "tls", tls)
           .addBefore("tls", null, new FirstAnswer());
-      HandshakeCharge.addBefore(tls, context.pipeline(), () -> false, claimFor(channel)::add);
+      HandshakeCharge.addBefore(tls, context.pipeline(), () -> false, held);
       KeyUpdateLimit.addAround(
           tls,
           context.pipeline(),
@@ -78,26 +78,16 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
     }
   }
 
-  /** After a login, the user pays, so that a flood of handshakes does not end its upload. */
-  private LongConsumer recordMemory(Channel channel) {
-    SharedBudget<String>.Claim claim = claimFor(channel);
-    return more -> {
-      if (OpenConnections.hasUser(channel)) {
-        claim.moveTo(OpenConnections.ownerOf(channel));
-      }
-      claim.add(more);
-    };
-  }
-
   private SharedBudget<String>.Claim claimFor(Channel channel) {
     SharedBudget<String>.Claim claim =
-        memory.claim(
+        memory.claimBeforeLogin(
             HANDSHAKES,
             0,
             () -> {
               var unused = channel.close();
             });
     channel.closeFuture().addListener(closed -> claim.release());
+    OpenConnections.passToUser(channel, claim);
     return claim;
   }
 

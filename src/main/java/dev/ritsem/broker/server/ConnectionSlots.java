@@ -19,7 +19,8 @@ import java.util.function.Function;
  * their shares more even.
  *
  * <p>Clients that have yet to log in have what users leave, and a reserve on top. There, the
- * heaviest address loses its oldest connections. They never close a connection of a user.
+ * address that has held the most for the longest loses its oldest connections. They never close a
+ * connection of a user.
  *
  * <p>Links of other nodes count, but belong to no user: they take a connection of the heaviest one,
  * and never lose theirs. Without an authorizer any client can pose as a node, so links beyond a
@@ -86,7 +87,9 @@ final class ConnectionSlots {
   void add(Channel channel, ClientNetwork client, Consumer<String> evict) {
     unauthenticated.limitTo(roomBeforeLogin());
     Slot slot =
-        new Slot(unauthenticated.claim(client, 1, () -> evict.accept(ADDRESS_HAS_MOST)), evict);
+        new Slot(
+            unauthenticated.claimBeforeLogin(client, 1, () -> evict.accept(ADDRESS_HAS_MOST)),
+            evict);
     channel.attr(SLOT).set(slot);
     channel
         .closeFuture()

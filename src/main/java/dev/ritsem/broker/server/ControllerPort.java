@@ -88,7 +88,8 @@ public final class ControllerPort {
     Router(SocketChannel channel) {
       this.channel = channel;
       this.place =
-          silent.claim(ClientNetwork.of(channel.remoteAddress().getAddress()), 1, this::close);
+          silent.claimBeforeLogin(
+              ClientNetwork.of(channel.remoteAddress().getAddress()), 1, this::close);
       this.limit = channel.eventLoop().schedule(this::close, SILENT_SECONDS_MAX, TimeUnit.SECONDS);
     }
 

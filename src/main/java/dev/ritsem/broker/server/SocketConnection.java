@@ -1,7 +1,6 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.HeapExhaustion;
-import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.security.ListenerSecurity;
 import dev.ritsem.broker.security.SaslExchange;
 import dev.ritsem.broker.server.ConnectionCounters.Event;
@@ -174,11 +173,13 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       limitFrames(sasl);
     }
     connection.attach(channel, encryption);
+    String reason =
+        "there are too many unauthenticated connections, and this client has held the most for the"
+            + " longest";
     memory.ofUnauthenticated(
-        claim(
-            parts.unauthenticated(),
-            network,
-            "there are too many unauthenticated connections, and this client has the most"));
+        parts
+            .unauthenticated()
+            .claimBeforeLogin(network.toString(), CONNECTION_BYTES, () -> evict(reason)));
   }
 
   /**
@@ -205,11 +206,6 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     return new SocketTurns(
         parts.rounds(),
         () -> upgraded || turns.isOfNode() ? Optional.empty() : Optional.of(account));
-  }
-
-  private SharedBudget<String>.Claim claim(
-      SharedBudget<String> budget, Object owner, String reasonIfLost) {
-    return budget.claim(owner.toString(), CONNECTION_BYTES, () -> evict(reasonIfLost));
   }
 
   void evict(String reason) {
@@ -252,13 +248,10 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     Object owner = owner();
     account = owner.toString();
-    memory.ofKnown(
-        owner,
-        claim(
-            parts.known(),
-            owner,
-            "connections, pending requests and unread responses exceed the memory budget, and"
-                + " this client uses the most"));
+    String reason =
+        "connections, pending requests and unread responses exceed the memory budget, and"
+            + " this client uses the most";
+    memory.ofKnown(owner, parts.known().claim(account, CONNECTION_BYTES, () -> evict(reason)));
     memory.countFilesIn(parts.filesOf(account, this::evict));
     if (!listener.isPlaintext()) {
       events().count(Event.AUTHENTICATED);

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -16,6 +17,13 @@ import javax.net.ssl.SSLSession;
 public final class HandshakeCharge extends ChannelInboundHandlerAdapter {
   /** A short hello resumes a session, and keeps all of it in memory before it is charged. */
   private static final int RESUMABLE_BYTES_MAX = 16_384;
+
+  /**
+   * After the handshake, the JDK's engine keeps an incomplete message of this size, such as a false
+   * key update, without any sign of it. BoringSSL refuses such a message at once. During the
+   * handshake, {@link HandshakeSize#unfinished} covers it.
+   */
+  private static final int JDK_MESSAGE_BYTES_MAX = 32_768;
 
   private final SslHandler tls;
   private final BooleanSupplier hasTasks;
@@ -73,7 +81,7 @@ public final class HandshakeCharge extends ChannelInboundHandlerAdapter {
     if (bytes > RESUMABLE_BYTES_MAX) {
       session.invalidate();
     }
-    resize(bytes);
+    resize(tls.engine() instanceof OpenSslEngine ? bytes : bytes + JDK_MESSAGE_BYTES_MAX);
   }
 
   private void resize(long bytes) {

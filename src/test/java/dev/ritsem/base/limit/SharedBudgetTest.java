@@ -37,6 +37,48 @@ class SharedBudgetTest {
     assertThat(connection.isLost()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 600, 2_000})
+  void beforeALoginHoldingLosesAgainstANewHandshake(int addresses) {
+    SharedBudget<String> memory = new SharedBudget<>(16_000);
+    List<SharedBudget<String>.Claim> held = new ArrayList<>();
+    for (int i = 0; i < 2_000; i++) {
+      held.add(memory.claimBeforeLogin("address" + (i % addresses), 15, () -> {}));
+    }
+    SharedBudget<String>.Claim honest = memory.claimBeforeLogin("address0", 16, () -> {});
+
+    honest.add(145);
+    held.forEach(trickling -> trickling.add(1));
+    for (int i = 0; i < 50; i++) {
+      memory.claimBeforeLogin("address" + (i % addresses), 16, () -> {});
+    }
+
+    assertThat(honest.isLost()).isFalse();
+    assertThat(memory.used()).isLessThanOrEqualTo(16_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {16, 2_000})
+  void aSlowLoginOutlastsAFloodFromFewAddresses(int amount) {
+    SharedBudget<String> memory = new SharedBudget<>(16_000);
+    SharedBudget<String>.Claim slow = memory.claimBeforeLogin("honest", 16, () -> {});
+
+    for (int i = 0; i < 100_000 / amount; i++) {
+      memory.claimBeforeLogin("address" + (i % 10), amount, () -> {});
+    }
+
+    assertThat(slow.isLost()).isFalse();
+  }
+
+  @Test
+  void ageDoesNotCountAfterALogin() {
+    budget.claimBeforeLogin("address", 40, () -> lost.add("old")).moveTo("alice");
+
+    budget.claimBeforeLogin("address", 61, () -> lost.add("new"));
+
+    assertThat(lost).containsExactly("new");
+  }
+
   @Test
   void oneOwnerMayUseAllThatNobodyElseNeeds() {
     claim("greedy", 60, "first");

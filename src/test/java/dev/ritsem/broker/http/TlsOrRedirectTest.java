@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import javax.net.ssl.SSLEngine;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,28 @@ class TlsOrRedirectTest {
     server.writeInbound(Unpooled.wrappedBuffer(certificate.hello(5_000)));
     assertThat(memory.used()).isGreaterThan(300_000);
 
+    server.finishAndReleaseAll();
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void theUserPaysForAMessageThatTheJdkMayKeep(@TempDir Path directory) throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+    connections.add(server);
+    SSLEngine engine = certificate.trusted().createSSLEngine();
+    engine.setUseClientMode(true);
+    EmbeddedChannel client = new EmbeddedChannel(new SslHandler(engine));
+    for (int i = 0; i < 3; i++) {
+      deliver(client, server);
+      deliver(server, client);
+    }
+    assertThat(memory.used()).isGreaterThan(32_768);
+
+    connections.isOf(server, new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "alice"));
+
+    assertThat(memory.byOwner()).containsOnlyKeys("User:alice");
+    client.finishAndReleaseAll();
     server.finishAndReleaseAll();
     assertThat(memory.used()).isZero();
   }

@@ -1,5 +1,7 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.transport.TimedReads;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,7 +31,21 @@ final class HttpDecoding {
   /** The lines that are decoded ahead of the connection's handler. */
   private static final int LINES_MAX = 256;
 
+  /**
+   * Bytes that wait keep the whole buffer of their read, which is not charged. An incomplete header
+   * can keep as much.
+   */
+  private static final int READ_BYTES_MAX = HEADER_BYTES_MAX;
+
+  /** The end of a read is copied up to this length, so that it does not keep the read's buffer. */
+  private static final int COPIED_BYTES_MAX = 1_024;
+
   private HttpDecoding() {}
+
+  /** How the connections have to read. */
+  static TimedReads reads(Clock clock) {
+    return new TimedReads(clock, READ_BYTES_MAX);
+  }
 
   /** Adds the handlers, which also encode the responses. */
   static void addTo(ChannelPipeline pipeline) {
@@ -99,7 +115,11 @@ final class HttpDecoding {
         context.fireChannelRead(bytes.readRetainedSlice(1));
       }
       while (bytes.isReadable()) {
-        context.fireChannelRead(bytes.readRetainedSlice(endOfLines(bytes) - bytes.readerIndex()));
+        int length = endOfLines(bytes) - bytes.readerIndex();
+        context.fireChannelRead(
+            bytes.readableBytes() <= COPIED_BYTES_MAX
+                ? context.alloc().heapBuffer(length).writeBytes(bytes, length)
+                : bytes.readRetainedSlice(length));
       }
     }
 

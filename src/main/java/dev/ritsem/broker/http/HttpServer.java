@@ -138,7 +138,7 @@ public final class HttpServer {
       RandomGenerator random) {
     this.address = address;
     this.login = login;
-    this.reads = new TimedReads(clock);
+    this.reads = HttpDecoding.reads(clock);
     this.rounds = new LongRounds(clock, ACCOUNT_NANOS_MAX);
     this.faults = new BoundedLog(log, clock);
     this.loop =

@@ -25,6 +25,11 @@ public final class TimedReads extends AdaptiveRecvByteBufAllocator {
   private final Clock clock;
 
   public TimedReads(Clock clock) {
+    this(clock, DEFAULT_MAXIMUM);
+  }
+
+  public TimedReads(Clock clock, int readBytesMax) {
+    super(DEFAULT_MINIMUM, DEFAULT_INITIAL, readBytesMax);
     this.clock = clock;
     maxMessagesPerRead(READS_PER_BATCH);
   }

@@ -2,11 +2,13 @@ package dev.ritsem.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.testing.ManualClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpContent;
@@ -78,6 +80,31 @@ class HttpDecodingTest {
     assertThat(handled).isEqualTo(1 + (15 * 0xea60));
     assertThat(buffers.metric().usedHeapMemory()).isLessThanOrEqualTo(65_536);
     channel.finishAndReleaseAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aShortTailDoesNotKeepTheBufferOfItsRead(boolean isWaiting) {
+    HttpDecoding.addTo(channel.pipeline());
+    channel.pipeline().addLast(isWaiting ? new OnePartAtATime() : new BodyLength());
+    ByteBuf read = Unpooled.buffer(65_536).writeBytes(ascii("GET / HTTP/1.1\r\n\r\nGE"));
+
+    channel.writeInbound(read);
+
+    assertThat(read.refCnt()).isZero();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // Netty's channels still ask for a Handle.
+  void readBuffersStayAsSmallAsTheLongestHeader() {
+    RecvByteBufAllocator.Handle reads = HttpDecoding.reads(new ManualClock(0)).newHandle();
+    for (int i = 0; i < 10; i++) {
+      reads.attemptedBytesRead(reads.guess());
+      reads.lastBytesRead(reads.guess());
+    }
+
+    assertThat(reads.guess()).isEqualTo(16_384);
   }
 
   private static byte[] ascii(String text) {

@@ -5,6 +5,7 @@ import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,8 +63,13 @@ final class CoordinatorTurns {
 
   /**
    * @param ifStopped runs instead of the work if the coordinator stops before
+   * @param ifDismissed runs instead after {@link #dismiss}; null if the work keeps waiting
    */
-  record Work(Runnable action, Runnable ifStopped) {}
+  record Work(Runnable action, Runnable ifStopped, @Nullable Runnable ifDismissed) {
+    Work(Runnable action, Runnable ifStopped) {
+      this(action, ifStopped, null);
+    }
+  }
 
   /**
    * @param turn completes when it is this line's turn, which must then be released; null if it asks
@@ -140,6 +146,25 @@ final class CoordinatorTurns {
         line.entities().remove(entity);
       }
     }
+  }
+
+  /** Removes the account's offered work that must not wait for a long pause. */
+  void dismiss(String account) {
+    Line line = lines.get(account);
+    if (line == null) {
+      return;
+    }
+    List<Runnable> dismissals = new ArrayList<>();
+    for (EntityWork waiting : line.entities().values()) {
+      waiting.others().stream()
+          .map(Work::ifDismissed)
+          .filter(Objects::nonNull)
+          .forEach(dismissals::add);
+      waiting.others().removeIf(work -> work.ifDismissed() != null);
+    }
+    line.entities().values().removeIf(EntityWork::isEmpty);
+    waitingCount -= dismissals.size();
+    dismissals.forEach(Runnable::run);
   }
 
   /** Lets all further work of the account in this partition wait, in its order. */

@@ -220,6 +220,9 @@ final class PartitionCoordinator<
   /** The accounts that pause for {@link WritePacing}. Each has a timer for {@link PauseEnded}. */
   private final Set<String> paced = new HashSet<>();
 
+  /** Those of {@link #paced} that have had a batched request served during their pause. */
+  private final Set<String> servedInPause = new HashSet<>();
+
   /** Null if only the coordinator writes to its topic. */
   private @Nullable ClientRecords clientRecords;
 
@@ -347,12 +350,33 @@ final class PartitionCoordinator<
   private void offer(Request message) {
     String account = message.account();
     String entityId = message.request().entityId();
-    if (turns.isFull(account, entityId)) {
+    ResponseCallback<?> reply = message.request().reply();
+    boolean isBatched = reply != null && reply.isBatched();
+    if (isBatched && paced.contains(account)) {
+      answerInPause(message);
+    } else if (turns.isFull(account, entityId)) {
       message.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     } else {
-      Work work = new Work(() -> handle(message), message::undelivered);
+      Work work =
+          new Work(
+              () -> handle(message),
+              message::undelivered,
+              isBatched ? () -> message.refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) : null);
       dropWhenGivenUp(message, work);
       turns.offer(account, entityId, work);
+    }
+  }
+
+  /**
+   * Other accounts would wait with a batched request. One is served in each pause, because the
+   * account's other writes can start the next pause before any retry arrives. What it writes
+   * extends the pause.
+   */
+  private void answerInPause(Request message) {
+    if (servedInPause.add(message.account())) {
+      handle(message);
+    } else {
+      message.refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     }
   }
 
@@ -525,7 +549,9 @@ final class PartitionCoordinator<
       long pauseMs =
           shared.pacing().pauseMsAfter(write, partition.view(), shared.clock().nanoTime());
       if (pauseMs > 0) {
-        paced.add(write.account());
+        if (paced.add(write.account())) {
+          turns.dismiss(write.account());
+        }
         timers.startSingleTimer(new PauseEnded(write.account()), Duration.ofMillis(pauseMs));
       }
       if (mustPause(write.account())) {
@@ -556,6 +582,7 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onPauseEnded(PauseEnded ended) {
     paced.remove(ended.account());
+    servedInPause.remove(ended.account());
     turns.resumeUnless(this::mustPause);
     return this;
   }

@@ -36,6 +36,11 @@ public interface ResponseCallback<R> {
     return account().equals(MemoryBudget.NODE);
   }
 
+  /** Whether the requests of other accounts are answered only together with this one. */
+  default boolean isBatched() {
+    return false;
+  }
+
   /** The same callback with another account. */
   default ResponseCallback<R> paidBy(String payer) {
     ResponseCallback<R> original = this;

@@ -26,6 +26,36 @@ final class AwaitedReply<R> implements ResponseCallback<R> {
     answers.add(error.name());
   }
 
+  /** This reply as a part of a broker's request. */
+  ResponseCallback<R> batchedFor(String payer) {
+    return new ResponseCallback<>() {
+      @Override
+      public void send(R response) {
+        AwaitedReply.this.send(response);
+      }
+
+      @Override
+      public void refuse(ErrorCode error, @Nullable String message) {
+        AwaitedReply.this.refuse(error, message);
+      }
+
+      @Override
+      public String account() {
+        return payer;
+      }
+
+      @Override
+      public boolean isUrgent() {
+        return true;
+      }
+
+      @Override
+      public boolean isBatched() {
+        return true;
+      }
+    };
+  }
+
   boolean isOpen() {
     return answers.isEmpty();
   }

@@ -696,12 +696,7 @@ class CoordinatorRuntimeTest {
 
   @Test
   void whileCompactionIsBehindAnAccountThatWritesMuchPausesAndOthersDoNot() {
-    serve(1);
-    partition.configure(
-        LogConfig.of(
-            Map.of("cleanup.policy", "compact", "max.message.bytes", "11000000"),
-            Settings.defaults()));
-    partition.reportSize(10_000_000_000L);
+    serveWithCompactionBehind();
     // A record of this entity takes a hundredth of a second of the quota.
     String longId = entityId("g".repeat((int) WritePacing.BYTES_PER_SECOND / 100));
     long third = 100 * WritePacing.BURST.toSeconds() / 3;
@@ -721,6 +716,66 @@ class CoordinatorRuntimeTest {
     partition.follow(2);
     broker.elect(0, CoordinatorFixture.OTHER, 2);
     assertThat(next.await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  @Test
+  void batchedRequestsDoNotWaitForAPauseAndOneIsServedInEach() {
+    serveWithCompactionBehind();
+    String longId = entityId("g".repeat((int) WritePacing.BYTES_PER_SECOND / 100));
+    long third = 100 * WritePacing.BURST.toSeconds() / 3;
+    for (int i = 0; i < 3; i++) {
+      tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third).await();
+    }
+    tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third);
+    Patience.await("the records are stored", () -> partition.logEnd() == 4_000);
+
+    AwaitedReply<Long> first = addBatched("greedy");
+    AwaitedReply<Long> second = addBatched("greedy");
+
+    assertThat(addBatched("modest").await()).isEqualTo("2");
+    assertThat(first.await()).isEqualTo("1");
+    assertThat(second.await()).isEqualTo("COORDINATOR_LOAD_IN_PROGRESS");
+  }
+
+  @Test
+  void aBatchedRequestThatWaitsIsRefusedWhenAPauseBegins() {
+    serveWithCompactionBehind();
+    String longId = entityId("g".repeat((int) WritePacing.BYTES_PER_SECOND / 100));
+    long third = 100 * WritePacing.BURST.toSeconds() / 3;
+    for (long count : List.of(third, third, third - 100)) {
+      tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, count).await();
+    }
+    CompletableFuture<Void> allSent = new CompletableFuture<>();
+    broker.runtime.tell(
+        new Counters.Request(ENTITY, Action.READ, 0, Counters.onResponse(allSent::join)));
+    // These crowd the append queue, so the write that exceeds the quota has to wait.
+    for (int i = 0; i < AppendQueue.SEPARATE_WRITES_MAX; i++) {
+      tellAs("greedy", ENTITY, Action.ADD_IN_TRANSACTION, 1);
+    }
+    tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third);
+    AwaitedReply<Long> waiting = addBatched("greedy", longId);
+    allSent.complete(null);
+
+    assertThat(waiting.await()).isEqualTo("COORDINATOR_LOAD_IN_PROGRESS");
+  }
+
+  private void serveWithCompactionBehind() {
+    serve(1);
+    partition.configure(
+        LogConfig.of(
+            Map.of("cleanup.policy", "compact", "max.message.bytes", "11000000"),
+            Settings.defaults()));
+    partition.reportSize(10_000_000_000L);
+  }
+
+  private AwaitedReply<Long> addBatched(String account) {
+    return addBatched(account, ENTITY);
+  }
+
+  private AwaitedReply<Long> addBatched(String account, String entityId) {
+    AwaitedReply<Long> reply = new AwaitedReply<>();
+    broker.runtime.tell(new Counters.Request(entityId, Action.ADD, 1, reply.batchedFor(account)));
+    return reply;
   }
 
   @Test

@@ -64,6 +64,11 @@ final class BatchedTransactionReply implements ResponseCallback<AddPartitionsRes
   }
 
   @Override
+  public boolean isBatched() {
+    return true;
+  }
+
+  @Override
   public void send(AddPartitionsResult response) {
     decided.complete(true);
     part.send(response);

@@ -225,6 +225,7 @@ class TransactionHandlersTest {
             tuple(0, ErrorCode.NONE.code()),
             tuple(0, ErrorCode.PRODUCER_FENCED.code()));
     assertThat(added.reply().isUrgent()).isTrue();
+    assertThat(added.reply().isBatched()).isTrue();
     assertThat(givenUp).containsExactly("queued");
   }
 

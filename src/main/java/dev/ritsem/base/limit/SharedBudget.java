@@ -344,7 +344,10 @@ public final class SharedBudget<K> {
     losers.forEach(Runnable::run);
   }
 
-  /** Before a login, an older claim may go instead of the largest one of the heaviest owner. */
+  /**
+   * Before a login, an older claim may go instead of the largest one of the heaviest owner. It is
+   * that of another owner only if all hold little, because one address can age the others at will.
+   */
   private Claim loserFor(Owner heaviest) {
     Claim largest = heaviest.largestClaims.first();
     if (!largest.isBeforeLogin || heaviest.amount > ownerLimit) {
@@ -352,6 +355,7 @@ public final class SharedBudget<K> {
     }
     List<Claim> candidates =
         Stream.concat(oldestBeforeLogin.stream().limit(OLDEST_COMPARED), Stream.of(largest))
+            .filter(claim -> heaviest.amount <= little() || claim.owner.equals(heaviest.key))
             .toList();
     K owner =
         Collections.max(

@@ -70,6 +70,23 @@ class SharedBudgetTest {
     assertThat(slow.isLost()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 15})
+  void fewAddressesCannotAgeALoginUntilItLoses(int addresses) {
+    SharedBudget<String> memory = new SharedBudget<>(16_000);
+    SharedBudget<String>.Claim slow = memory.claimBeforeLogin("honest", 161, () -> {});
+    for (int i = 0; i < 2_000; i++) {
+      memory.claimBeforeLogin("address0", 16, () -> {}).release();
+    }
+
+    for (int i = 0; i < 15; i++) {
+      memory.claimBeforeLogin("address" + (i % addresses), 1_100, () -> {});
+    }
+
+    assertThat(slow.isLost()).isFalse();
+    assertThat(memory.lostClaims()).isOne();
+  }
+
   @Test
   void ageDoesNotCountAfterALogin() {
     budget.claimBeforeLogin("address", 40, () -> lost.add("old")).moveTo("alice");

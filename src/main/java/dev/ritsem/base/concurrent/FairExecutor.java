@@ -210,11 +210,14 @@ public final class FairExecutor {
    * but the owner's other tasks wait.
    */
   public Executor continuing(Object owner) {
-    return task -> {
-      Place place = place(owner);
-      place.continues = true;
-      place.execute(task);
-    };
+    return task -> continuingPlace(owner).execute(task);
+  }
+
+  /** A place for one such step. */
+  public Place continuingPlace(Object owner) {
+    Place place = place(owner);
+    place.continues = true;
+    return place;
   }
 
   /**

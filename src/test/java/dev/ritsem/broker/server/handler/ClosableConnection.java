@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.handler;
 
 import dev.ritsem.broker.server.Connection;
+import dev.ritsem.broker.server.RequestServices;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -18,12 +19,24 @@ public final class ClosableConnection implements Connection {
   private final List<Runnable> nextRequest = new ArrayList<>();
   private String softwareName = "";
   private boolean closed;
+  private RequestServices services = RequestServices.NONE;
   private KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
 
   public static ClosableConnection of(String user) {
     ClosableConnection connection = new ClosableConnection();
     connection.principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
     return connection;
+  }
+
+  public static ClosableConnection with(RequestServices services) {
+    ClosableConnection connection = new ClosableConnection();
+    connection.services = services;
+    return connection;
+  }
+
+  @Override
+  public RequestServices services() {
+    return services;
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.log.read.TimestampAndOffset;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
+import dev.ritsem.broker.server.QueuedRequest;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
@@ -46,7 +47,8 @@ import org.slf4j.LoggerFactory;
  * and 11 names that only differ from others where a log is tiered (KIP-405, 1005, 1023).
  *
  * <p>A search by time reads files, so it runs where blocking is allowed. For records that only the
- * remote storage has, the response waits without a thread.
+ * remote storage has, the response waits without a thread. A search ends when its connection is
+ * lost.
  */
 public final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData> {
   private static final short FIRST_VERSION_WITH_UNAVAILABLE_OFFSET = 5;
@@ -66,6 +68,9 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   private static final long UNKNOWN = -1;
   private static final int UNKNOWN_EPOCH = -1;
 
+  /** A partition's part of the request and of the response, and its {@link Lookup}. */
+  private static final long SEARCHED_PARTITION_BYTES = 160;
+
   private final PartitionLookup partitions;
   private final FairExecutor lookups;
 
@@ -81,11 +86,12 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   @Override
   public void handle(ListOffsetsRequestData request, RequestContext context, Reply reply) {
     if (readsFiles(request)) {
-      RequestTask.run(
-          lookups.of(context.payerOf(request, reply)),
-          context,
-          reply,
-          () -> search(request, context, reply));
+      reply.hold(
+          SEARCHED_PARTITION_BYTES
+              * request.topics().stream().mapToLong(topic -> topic.partitions().size()).sum());
+      QueuedRequest queued =
+          new QueuedRequest(lookups, context.payerOf(request, reply), context, reply);
+      queued.begin(request, () -> search(request, context, queued));
     } else {
       // A fetch before this request may still wait. An end offset read now could be older than its
       // records, and the consumer would compute a negative lag. There are no searches to wait for.
@@ -104,7 +110,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     return false;
   }
 
-  private void search(ListOffsetsRequestData request, RequestContext context, Reply reply) {
+  private void search(ListOffsetsRequestData request, RequestContext context, QueuedRequest reply) {
     Queue<Lookup> left = new ArrayDeque<>();
     ListOffsetsResponseData response = prepare(request, context, left::add);
     new Search(request, context, reply, response, left).step();
@@ -114,11 +120,20 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   private record Lookup(
       String topic, ListOffsetsPartition wanted, ListOffsetsPartitionResponse result) {}
 
+  /**
+   * Where a lookup goes on after it has waited.
+   *
+   * @param check throws if files must not be read any more
+   */
+  private record LookupTurns(Executor executor, Runnable check) {
+    static final LookupTurns NONE = new LookupTurns(Runnable::run, () -> {});
+  }
+
   /** Searches one partition in each task of its account, because each may take long. */
   private final class Search {
     private final ListOffsetsRequestData request;
     private final RequestContext context;
-    private final Reply reply;
+    private final QueuedRequest reply;
     private final ListOffsetsResponseData response;
     private final Queue<Lookup> left;
 
@@ -128,7 +143,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     Search(
         ListOffsetsRequestData request,
         RequestContext context,
-        Reply reply,
+        QueuedRequest reply,
         ListOffsetsResponseData response,
         Queue<Lookup> left) {
       this.request = request;
@@ -139,10 +154,15 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     }
 
     void step() {
-      Executor turns = lookups.continuing(context.payerOf(request, reply));
+      if (reply.isLost()) {
+        left.forEach(lookup -> lookup.result().setErrorCode(ErrorCode.REQUEST_TIMED_OUT.code()));
+        left.clear();
+      }
+      Executor turns = reply.continuing();
       Lookup next = left.poll();
       if (next != null) {
-        CompletableFuture<Void> found = find(next, request, context.version(), turns);
+        CompletableFuture<Void> found =
+            find(next, request, context.version(), new LookupTurns(turns, reply::requireWanted));
         if (!found.isDone()) {
           waiting.add(found);
         }
@@ -165,7 +185,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     return prepare(
         request,
         context,
-        lookup -> Callbacks.logFailure(find(lookup, request, context.version(), Runnable::run)));
+        lookup -> Callbacks.logFailure(find(lookup, request, context.version(), LookupTurns.NONE)));
   }
 
   /**
@@ -216,7 +236,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
 
   // A fault in one log is that partition's answer, and a request always gets one.
   private CompletableFuture<Void> find(
-      Lookup lookup, ListOffsetsRequestData request, short version, Executor turns) {
+      Lookup lookup, ListOffsetsRequestData request, short version, LookupTurns turns) {
     String topic = lookup.topic();
     ListOffsetsPartition wanted = lookup.wanted();
     ListOffsetsPartitionResponse result = lookup.result();
@@ -254,7 +274,8 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
       ListOffsetsPartition wanted,
       ListOffsetsRequestData request,
       short version,
-      Executor turns) {
+      LookupTurns turns) {
+    turns.check().run();
     if (!isKnown(wanted.timestamp(), version)) {
       throw new WireException(ErrorCode.UNSUPPORTED_VERSION, "unsupported timestamp");
     }
@@ -269,7 +290,8 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     boolean searches = wanted.timestamp() >= 0 || wanted.timestamp() == MAX_TIMESTAMP;
     CompletableFuture<Void> opening = searches ? view.opening(view.logStartOffset()) : null;
     if (opening != null) {
-      return opening.thenComposeAsync(open -> find(topic, wanted, request, version, turns), turns);
+      return opening.thenComposeAsync(
+          open -> find(topic, wanted, request, version, turns), turns.executor());
     }
     boolean readCommitted = request.isolationLevel() == READ_COMMITTED;
     long end = readCommitted ? view.lastStableOffset() : view.highWatermark();
@@ -278,8 +300,11 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
             ? view.offsetForTimestamp(
                     wanted.timestamp(),
                     request.timeoutMs(),
-                    turns,
-                    () -> logOf.apply(replica.view()))
+                    turns.executor(),
+                    () -> {
+                      turns.check().run();
+                      return logOf.apply(replica.view());
+                    })
                 .thenApply(found -> found.filter(record -> record.offset() < end))
             : CompletableFuture.completedFuture(
                 named(view, wanted.timestamp(), end, partition.config().isTiered())))

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -10,7 +11,7 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.server.RequestServices;
 import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
-import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
+import dev.ritsem.broker.server.handler.HandlerCalls.FutureReply;
 import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
@@ -38,6 +39,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(QuietLogs.class)
 class ListOffsetsHandlerTest {
+  private static final Short TIMED_OUT = ErrorCode.REQUEST_TIMED_OUT.code();
+
   @Test
   void aSearchByTimeThatFailsClosesTheConnection() {
     ListOffsetsHandler handler =
@@ -52,16 +55,13 @@ class ListOffsetsHandlerTest {
                     new ListOffsetsTopic()
                         .setName("t")
                         .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(5)))));
+    ClosableConnection connection =
+        ClosableConnection.with(RequestServices.NONE.with(failingAuthorizer()));
     assertThatThrownBy(
-            () ->
-                HandlerCalls.call(
-                    handler,
-                    7,
-                    byTime,
-                    ListOffsetsResponseData.class,
-                    new SomeConnection(
-                        "PLAINTEXT", null, RequestServices.NONE.with(failingAuthorizer()))))
-        .hasMessageContaining("closed: ListOffsets failed");
+            () -> HandlerCalls.call(handler, 7, byTime, ListOffsetsResponseData.class, connection))
+        .hasMessageContaining("closed: ListOffsets failed")
+        .hasMessageContaining("policy server");
+    assertThat(connection.listeners()).isZero();
   }
 
   @Test
@@ -141,15 +141,92 @@ class ListOffsetsHandlerTest {
     assertThat(response).isCompleted();
   }
 
+  @Test
+  void aSearchThatHasNotBegunEndsWithItsConnection() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    ListOffsetsHandler handler = slowHandler(turns);
+    CompletableFuture<ApiMessage> earlier = search(handler, "ada", 3);
+    ClosableConnection connection = new ClosableConnection();
+    FutureReply lost = start(handler, "ada", 2, connection);
+
+    connection.close();
+
+    assertThat(errorsOf(lost)).containsExactly(TIMED_OUT, TIMED_OUT);
+    runAll(turns);
+    assertThat(earlier).isCompleted();
+  }
+
+  @Test
+  void aSearchThatHasBegunEndsWithItsConnection() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    ClosableConnection connection = new ClosableConnection();
+    FutureReply lost = start(slowHandler(turns), "ada", 3, connection);
+    turns.remove().run();
+
+    connection.close();
+
+    assertThat(errorsOf(lost)).hasSize(3).endsWith(TIMED_OUT, TIMED_OUT);
+    runAll(turns);
+  }
+
+  @Test
+  void aSearchOfAConnectionThatIsAlreadyLostIsNotQueued() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    ClosableConnection connection = new ClosableConnection();
+    connection.close();
+
+    assertThat(errorsOf(start(slowHandler(turns), "ada", 1, connection)))
+        .containsExactly(TIMED_OUT);
+    assertThat(turns).isEmpty();
+  }
+
+  @Test
+  void aSearchIsChargedForEachPartitionAndLeavesNoListener() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    ClosableConnection connection = new ClosableConnection();
+    FutureReply reply = start(slowHandler(turns), "ada", 100, connection);
+
+    assertThat(reply.held()).hasValueGreaterThan(100 * 100);
+    runAll(turns);
+    assertThat(errorsOf(reply)).hasSize(100).doesNotContain(TIMED_OUT);
+    assertThat(connection.listeners()).isZero();
+  }
+
+  /** Each turn searches one partition. */
+  private static ListOffsetsHandler slowHandler(Queue<Runnable> turns) {
+    AtomicLong nanos = new AtomicLong();
+    return new ListOffsetsHandler(
+        new PartitionLookup(new LedPartitions(), new ImagePublisher()),
+        turns::add,
+        () -> nanos.addAndGet(TimeUnit.SECONDS.toNanos(1)));
+  }
+
+  private static void runAll(Queue<Runnable> turns) {
+    while (!turns.isEmpty()) {
+      turns.remove().run();
+    }
+  }
+
+  private static List<Short> errorsOf(FutureReply reply) {
+    assertThat(reply.sent()).isCompleted();
+    return ((ListOffsetsResponseData) reply.sent().join())
+        .topics().get(0).partitions().stream().map(partition -> partition.errorCode()).toList();
+  }
+
   private static CompletableFuture<ApiMessage> search(
       ListOffsetsHandler handler, String user, int partitions) {
+    return start(handler, user, partitions, new ClosableConnection()).sent();
+  }
+
+  private static FutureReply start(
+      ListOffsetsHandler handler, String user, int partitions, ClosableConnection connection) {
     ListOffsetsTopic topic = new ListOffsetsTopic().setName("t");
     for (int i = 0; i < partitions; i++) {
       topic.partitions().add(new ListOffsetsPartition().setPartitionIndex(i).setTimestamp(5));
     }
     ListOffsetsRequestData request = new ListOffsetsRequestData().setTopics(List.of(topic));
     PayerTag.add(request, user);
-    return HandlerCalls.start(handler, 7, request, new ClosableConnection()).sent();
+    return HandlerCalls.start(handler, 7, request, connection);
   }
 
   private static Authorizer failingAuthorizer() {

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -56,7 +57,9 @@ public final class ControllerPort {
     ControllerPort port = new ControllerPort(clients, loops);
     ChannelFuture bound =
         clients
-            .bootstrap(loops.aside())
+            .bootstrap()
+            .group(loops.aside())
+            .channel(NioServerSocketChannel.class)
             .option(ChannelOption.AUTO_READ, true)
             .childHandler(
                 new ChannelInitializer<SocketChannel>() {

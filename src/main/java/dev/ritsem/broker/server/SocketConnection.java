@@ -246,6 +246,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     if (again) {
       return;
     }
+    ListenerChannel.loggedIn(channel, network);
     Object owner = owner();
     account = owner.toString();
     String reason =

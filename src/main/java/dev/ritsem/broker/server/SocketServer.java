@@ -22,14 +22,13 @@ import dev.ritsem.wire.transport.StartNotice;
 import dev.ritsem.wire.transport.TimedReads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -404,22 +403,34 @@ public final class SocketServer {
   }
 
   private ServerBootstrap bootstrap(Listener listener) {
-    return bootstrap(loops.group())
+    ChannelFactory<ListenerChannel> socket =
+        () -> new ListenerChannel(listener.name(), () -> perSecond(listener), parts.clock());
+    return bootstrap()
+        .group(loops.acceptor(), loops.group())
+        .channelFactory(socket)
         .childHandler(
             new ChannelInitializer<SocketChannel>() {
               @Override
               protected void initChannel(SocketChannel channel) {
-                accept(listener, dispatcher, channel);
+                try {
+                  accept(listener, dispatcher, channel);
+                } finally {
+                  ListenerChannel.arrived(channel);
+                }
               }
             });
   }
 
+  private int perSecond(Listener listener) {
+    ConnectionLimits limits = connectionCount.limits();
+    int own = limits.of(listener.name()).perSecond();
+    return isOfBrokers(listener) ? own : Math.min(own, limits.perSecond());
+  }
+
   /** With the options of all listeners; it accepts nothing before it is told to. */
-  ServerBootstrap bootstrap(EventLoopGroup group) {
+  ServerBootstrap bootstrap() {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
-            .group(group)
-            .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, settings.backlog())
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.AUTO_READ, false)

@@ -49,6 +49,9 @@ public final class EventLoops {
   /** One loop beside the others; made with its first use. */
   private @Nullable MultiThreadIoEventLoopGroup aside;
 
+  /** The same, for the sockets of listeners. */
+  private @Nullable MultiThreadIoEventLoopGroup acceptor;
+
   private EventLoops(int count, String name, boolean daemon) {
     this.group = group(count, name, daemon);
     this.allocator = DirectPool.create(count);
@@ -113,6 +116,14 @@ public final class EventLoops {
     return (EventLoop) aside.iterator().next();
   }
 
+  /** An event loop that only accepts connections. It ends after those that serve them. */
+  public synchronized EventLoop acceptor() {
+    if (acceptor == null) {
+      acceptor = group(1, "ritsem-acceptor", false);
+    }
+    return (EventLoop) acceptor.iterator().next();
+  }
+
   /** The memory of everything that goes through these sockets. */
   public ByteBufAllocator allocator() {
     return allocator;
@@ -125,8 +136,11 @@ public final class EventLoops {
 
   /** Stops the event loops; queued tasks still run, until the timeout. */
   public synchronized CompletionStage<Void> close(Duration timeout) {
-    CompletionStage<Void> closed = close(group, timeout);
-    MultiThreadIoEventLoopGroup beside = aside;
+    return closeAfter(closeAfter(close(group, timeout), acceptor, timeout), aside, timeout);
+  }
+
+  private static CompletionStage<Void> closeAfter(
+      CompletionStage<Void> closed, @Nullable EventLoopGroup beside, Duration timeout) {
     return beside == null ? closed : closed.thenCompose(first -> close(beside, timeout));
   }
 

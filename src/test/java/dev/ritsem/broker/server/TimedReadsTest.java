@@ -11,6 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -59,7 +60,9 @@ class TimedReadsTest {
     Reader reader = new Reader(msPerRead);
     Channel port =
         server
-            .bootstrap(loops.group())
+            .bootstrap()
+            .group(loops.group())
+            .channel(NioServerSocketChannel.class)
             .option(ChannelOption.AUTO_READ, true)
             .childHandler(reader)
             .bind(InetAddress.getLoopbackAddress(), 0)

@@ -1,0 +1,122 @@
+package dev.ritsem.broker.server;
+
+import static dev.ritsem.testing.Patience.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.testing.ManualClock;
+import io.netty.channel.EventLoop;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What happens to new connections while the event loops are busy. */
+class ConnectionFloodTest {
+  private static final int FLOOD = 501;
+
+  private final ManualClock clock = new ManualClock(0);
+  private final CompletableFuture<Void> loopsGoOn = new CompletableFuture<>();
+  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private final List<Socket> sockets = new ArrayList<>();
+  private ServerFixture fixture;
+
+  @BeforeEach
+  void start() throws Exception {
+    fixture = new ServerFixture(clock, Map.of());
+    fixture.server.serveBrokers(
+        new RequestDispatcher(Map.of(), RequestServices.NONE), Map.of("PLAINTEXT", ready));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    loopsGoOn.complete(null);
+    for (Socket socket : sockets) {
+      socket.close();
+    }
+    fixture.close();
+  }
+
+  @Test
+  void anAddressThatRarelyLogsInIsResetWithoutTheLoops() throws Exception {
+    floodWithoutLogins();
+    blockLoops();
+    connect(4);
+
+    assertThatThrownBy(() -> connect().getInputStream().read())
+        .isInstanceOf(SocketException.class)
+        .hasMessageContaining("reset");
+  }
+
+  @Test
+  void anAddressIsForgivenInTime() throws Exception {
+    floodWithoutLogins();
+    clock.advanceMs(20_000);
+
+    assertThatABurstGetsIn();
+  }
+
+  @Test
+  void anAddressWhoseClientsLogInLosesNoConnection() throws Exception {
+    ready.complete(null);
+    for (int i = 0; i < FLOOD; i++) {
+      try (Socket socket = connect()) {
+        socket.shutdownOutput();
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+      }
+    }
+
+    assertThatABurstGetsIn();
+  }
+
+  /** It is larger than what may wait for the loops. */
+  private void assertThatABurstGetsIn() throws Exception {
+    ready.complete(null);
+    await(() -> fixture.server.connectionCount() == 0);
+    blockLoops();
+    connect(300);
+    loopsGoOn.complete(null);
+
+    await(() -> fixture.server.connectionCount() == 300);
+  }
+
+  /** A listener that is not ready closes connections before their login. */
+  private void floodWithoutLogins() throws Exception {
+    for (int i = 0; i < FLOOD; i++) {
+      try (Socket socket = connect()) {
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+      }
+    }
+  }
+
+  private void blockLoops() {
+    for (EventLoop loop : fixture.loops.executors()) {
+      CompletableFuture<Void> blocked = new CompletableFuture<>();
+      loop.execute(
+          () -> {
+            blocked.complete(null);
+            loopsGoOn.join();
+          });
+      blocked.join();
+    }
+  }
+
+  private void connect(int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      connect();
+    }
+  }
+
+  private Socket connect() throws Exception {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), fixture.server.port("PLAINTEXT"));
+    sockets.add(socket);
+    socket.setSoTimeout(10_000);
+    return socket;
+  }
+}

@@ -13,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +73,30 @@ final class ListenerChannel extends NioServerSocketChannel {
     }
   }
 
+  /** It also makes room if Netty closes it before its set-up, as when a socket option fails. */
+  private final class AcceptedChannel extends NioSocketChannel {
+    private final AtomicBoolean isWaiting = new AtomicBoolean(true);
+
+    AcceptedChannel(SocketChannel socket) {
+      super(ListenerChannel.this, socket);
+    }
+
+    void stopWaiting() {
+      if (isWaiting.getAndSet(false)) {
+        ListenerChannel.this.eventLoop().execute(ListenerChannel.this::makeRoom);
+      }
+    }
+
+    @Override
+    protected void doClose() throws Exception {
+      try {
+        super.doClose();
+      } finally {
+        stopWaiting();
+      }
+    }
+  }
+
   /**
    * @param perSecond the current limit for new connections
    */
@@ -83,8 +108,8 @@ final class ListenerChannel extends NioServerSocketChannel {
 
   /** An event loop has set a connection up, or refused it. Called by any thread. */
   static void arrived(Channel connection) {
-    if (connection.parent() instanceof ListenerChannel listener) {
-      listener.eventLoop().execute(listener::makeRoom);
+    if (connection instanceof AcceptedChannel accepted) {
+      accepted.stopWaiting();
     }
   }
 
@@ -133,7 +158,7 @@ final class ListenerChannel extends NioServerSocketChannel {
         socket.close();
         countReset(client);
       } else {
-        accepted.add(new NioSocketChannel(this, socket));
+        accepted.add(new AcceptedChannel(socket));
         connections.add(1);
         waiting++;
       }

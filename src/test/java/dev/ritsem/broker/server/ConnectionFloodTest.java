@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.testing.ManualClock;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.handler.logging.LoggingHandler;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -73,6 +78,28 @@ class ConnectionFloodTest {
     }
 
     assertThatABurstGetsIn();
+  }
+
+  @Test
+  void aConnectionThatFailsBeforeItsSetUpMakesRoom() throws Exception {
+    ChannelFactory<ListenerChannel> oneAtATime = () -> new ListenerChannel("L", () -> 1, clock);
+    Channel listener =
+        new ServerBootstrap()
+            .group(fixture.loops.acceptor(), fixture.loops.group())
+            .channelFactory(oneAtATime)
+            .childOption(ChannelOption.SO_SNDBUF, -1)
+            .childHandler(new LoggingHandler())
+            .bind(InetAddress.getLoopbackAddress(), 0)
+            .sync()
+            .channel();
+
+    for (int i = 0; i < 2; i++) {
+      try (Socket socket = new Socket()) {
+        socket.connect(listener.localAddress());
+        socket.setSoTimeout(10_000);
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+      }
+    }
   }
 
   /** It is larger than what may wait for the loops. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A replay gives up after the files have changed, and the next recovery completes the work. */
+@SuppressWarnings("try") // A replay is stuck for the length of a block.
 class AbandonedReplayTest extends LogFixture {
   private static final int PRODUCERS = StuckReplay.MANY_PRODUCERS;
   private static final long END = PRODUCERS + 2;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A replica whose replay has given up returns by itself once the stuck replay ends. */
 @Tag("pre-merge")
+@SuppressWarnings("try") // A replay is stuck for the length of a block.
 class StuckReplayRecoveryTest {
   private final AppendOutcomes answers = new AppendOutcomes();
   private final List<String> written = new ArrayList<>();

@@ -1,13 +1,12 @@
 package dev.ritsem.broker.server;
 
-import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.ClientNetwork;
+import dev.ritsem.wire.transport.EventLoops;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import java.util.List;
@@ -19,91 +18,85 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The socket of a listener. It hands only a few connections at a time to the event loops, and the
- * next ones wait in the kernel's queue. So that a flood does not fill that queue, it resets the
- * connections of an address that rarely logs in while the loops are behind, before anything is
- * built for them.
+ * The socket of a listener. It hands each connection to the event loop for which the fewest wait,
+ * and only a few at a time; the next ones wait in the kernel's queue. So that a flood does not fill
+ * that queue, it resets the connections of {@link FloodingAddresses} while all loops are behind,
+ * before anything is built for them.
  *
  * <p>Its state belongs to its own event loop, which does nothing but accept.
  */
 final class ListenerChannel extends NioServerSocketChannel {
   private static final Logger log = LoggerFactory.getLogger(ListenerChannel.class);
 
-  /** Connections that may wait for their set-up. More would make the rounds of a loop long. */
+  /** Connections that may wait for their set-up on one loop. More would make its rounds long. */
   private static final int WAITING_MAX = 32;
 
-  /** While so many wait, addresses that flood are reset. */
+  /** While so many wait for each loop, addresses that flood are reset. */
   private static final int WAITING_MAX_IN_FLOOD = 4;
 
   /** A rate limit takes effect at the set-up, so only this part of a second's worth may wait. */
   private static final int RATE_PART = 16;
 
-  /** An address floods from this many connections without a login. */
-  private static final int FLOOD = 500;
-
-  /** One of them is forgotten in this time. */
-  private static final long FORGET_NANOS = 100_000_000;
-
-  private static final int ADDRESSES_MAX = 1_024;
   private static final long SUMMARY_SECONDS = 10;
 
   private final String name;
   private final IntSupplier perSecond;
-  private final Clock clock;
-  private final LruCache<InetAddress, WithoutLogin> addresses = new LruCache<>(ADDRESSES_MAX);
-  private int waiting;
+  private final FloodingAddresses flooding;
+
+  /** By loop: the connections that wait for their set-up. */
+  private final int[] waiting;
+
+  /** It got the last connection. Loops that are equally free take turns. */
+  private int lastLoop;
 
   /** Since the last summary. */
   private long resets;
 
-  /** The connections that an address has handed to the loops, less those that have logged in. */
-  private final class WithoutLogin {
-    private long count;
-    private long forgottenUntil = clock.nanoTime();
-
-    boolean isFlood() {
-      long forgotten = (clock.nanoTime() - forgottenUntil) / FORGET_NANOS;
-      forgottenUntil += forgotten * FORGET_NANOS;
-      add(-forgotten);
-      return count >= FLOOD;
-    }
-
-    void add(long connections) {
-      count = Math.max(0, Math.min(2 * FLOOD, count + connections));
-    }
-  }
-
   /** It also makes room if Netty closes it before its set-up, as when a socket option fails. */
-  private final class AcceptedChannel extends NioSocketChannel {
+  private final class AcceptedChannel extends NioSocketChannel implements EventLoops.Placed {
+    private final ClientNetwork client;
+    private final int loop;
     private final AtomicBoolean isWaiting = new AtomicBoolean(true);
 
-    AcceptedChannel(SocketChannel socket) {
+    AcceptedChannel(SocketChannel socket, ClientNetwork client, int loop) {
       super(ListenerChannel.this, socket);
+      this.client = client;
+      this.loop = loop;
+    }
+
+    @Override
+    public int loopIndex() {
+      return loop;
     }
 
     void stopWaiting() {
       if (isWaiting.getAndSet(false)) {
-        ListenerChannel.this.eventLoop().execute(ListenerChannel.this::makeRoom);
+        tellListener(() -> makeRoom(loop));
       }
+    }
+
+    void loggedIn() {
+      tellListener(() -> flooding.loggedIn(client));
     }
 
     @Override
     protected void doClose() throws Exception {
-      try {
-        super.doClose();
-      } finally {
-        stopWaiting();
-      }
+      stopWaiting();
+      tellListener(() -> flooding.ended(client));
+      super.doClose();
     }
   }
 
   /**
+   * @param loops the number of event loops that serve connections
    * @param perSecond the current limit for new connections
    */
-  ListenerChannel(String name, IntSupplier perSecond, Clock clock) {
+  ListenerChannel(String name, int loops, IntSupplier perSecond, Clock clock) {
     this.name = name;
     this.perSecond = perSecond;
-    this.clock = clock;
+    this.flooding = new FloodingAddresses(clock);
+    this.waiting = new int[loops];
+    this.lastLoop = loops - 1;
   }
 
   /** An event loop has set a connection up, or refused it. Called by any thread. */
@@ -114,25 +107,40 @@ final class ListenerChannel extends NioServerSocketChannel {
   }
 
   /** The client of a connection is known. Called by any thread. */
-  static void loggedIn(Channel connection, ClientNetwork client) {
-    if (connection.parent() instanceof ListenerChannel listener) {
-      listener.eventLoop().execute(() -> listener.of(client).add(-1));
+  static void loggedIn(Channel connection) {
+    if (connection instanceof AcceptedChannel accepted) {
+      accepted.loggedIn();
     }
   }
 
-  private WithoutLogin of(ClientNetwork client) {
-    return addresses.findOrAdd(client.first(), WithoutLogin::new);
+  /** Connections outlive the listener, and may outlive its event loop. */
+  private void tellListener(Runnable change) {
+    if (isOpen()) {
+      eventLoop().execute(change);
+    }
   }
 
-  private void makeRoom() {
-    waiting--;
+  private void makeRoom(int loop) {
+    waiting[loop]--;
     if (isActive() && config().isAutoRead()) {
       read();
     }
   }
 
+  private int freestLoop() {
+    int freest = (lastLoop + 1) % waiting.length;
+    for (int step = 2; step <= waiting.length; step++) {
+      int loop = (lastLoop + step) % waiting.length;
+      if (waiting[loop] < waiting[freest]) {
+        freest = loop;
+      }
+    }
+    return freest;
+  }
+
   private boolean isFull() {
-    return waiting >= Math.max(1, Math.min(WAITING_MAX, perSecond.getAsInt() / RATE_PART));
+    int byRate = perSecond.getAsInt() / RATE_PART / waiting.length;
+    return waiting[freestLoop()] >= Math.max(1, Math.min(WAITING_MAX, byRate));
   }
 
   @Override
@@ -152,15 +160,14 @@ final class ListenerChannel extends NioServerSocketChannel {
     }
     try {
       ClientNetwork client = ClientNetwork.of(socket.socket().getInetAddress());
-      WithoutLogin connections = of(client);
-      if (connections.isFlood() && waiting >= WAITING_MAX_IN_FLOOD) {
-        socket.setOption(StandardSocketOptions.SO_LINGER, 0);
-        socket.close();
-        countReset(client);
+      int loop = freestLoop();
+      if (waiting[loop] >= WAITING_MAX_IN_FLOOD && flooding.contains(client)) {
+        reset(socket, client);
       } else {
-        accepted.add(new AcceptedChannel(socket));
-        connections.add(1);
-        waiting++;
+        accepted.add(new AcceptedChannel(socket, client, loop));
+        flooding.accepted(client);
+        waiting[loop]++;
+        lastLoop = loop;
       }
     } catch (IOException | RuntimeException e) {
       log.debug("A connection to listener {} failed as it was accepted", name, e);
@@ -169,7 +176,10 @@ final class ListenerChannel extends NioServerSocketChannel {
     return 1;
   }
 
-  private void countReset(ClientNetwork client) {
+  private void reset(SocketChannel socket, ClientNetwork client) throws IOException {
+    socket.setOption(StandardSocketOptions.SO_LINGER, 0);
+    socket.close();
+    flooding.ended(client);
     if (resets++ == 0) {
       ScheduledFuture<?> unused =
           eventLoop().schedule(() -> summarize(client), SUMMARY_SECONDS, TimeUnit.SECONDS);
@@ -179,7 +189,7 @@ final class ListenerChannel extends NioServerSocketChannel {
   private void summarize(ClientNetwork first) {
     log.info(
         "Reset {} new connections to listener {} in {} s, the first from {}: the node is busy, and"
-            + " their addresses have opened many without a login",
+            + " their addresses have opened many without a login, or over 1,000 per second",
         resets,
         name,
         SUMMARY_SECONDS,

@@ -246,7 +246,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     if (again) {
       return;
     }
-    ListenerChannel.loggedIn(channel, network);
+    ListenerChannel.loggedIn(channel);
     Object owner = owner();
     account = owner.toString();
     String reason =

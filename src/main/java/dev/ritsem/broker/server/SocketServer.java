@@ -404,7 +404,12 @@ public final class SocketServer {
 
   private ServerBootstrap bootstrap(Listener listener) {
     ChannelFactory<ListenerChannel> socket =
-        () -> new ListenerChannel(listener.name(), () -> perSecond(listener), parts.clock());
+        () ->
+            new ListenerChannel(
+                listener.name(),
+                loops.executors().size(),
+                () -> perSecond(listener),
+                parts.clock());
     return bootstrap()
         .group(loops.acceptor(), loops.group())
         .channelFactory(socket)

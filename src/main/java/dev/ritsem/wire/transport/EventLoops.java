@@ -4,6 +4,8 @@ import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.OperationLimit;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -52,6 +54,12 @@ public final class EventLoops {
   /** The same, for the sockets of listeners. */
   private @Nullable MultiThreadIoEventLoopGroup acceptor;
 
+  /** A connection that names the loop on which {@link #group} registers it. */
+  public interface Placed {
+    /** In {@link #executors}. */
+    int loopIndex();
+  }
+
   private EventLoops(int count, String name, boolean daemon) {
     this.group = group(count, name, daemon);
     this.allocator = DirectPool.create(count);
@@ -60,12 +68,18 @@ public final class EventLoops {
     }
   }
 
-  private static MultiThreadIoEventLoopGroup group(int count, String name, boolean daemon) {
+  private MultiThreadIoEventLoopGroup group(int count, String name, boolean daemon) {
     return new MultiThreadIoEventLoopGroup(
         count, new DefaultThreadFactory(name, daemon), ClosingIoHandler.factory()) {
       @Override
       protected IoEventLoop newChild(Executor thread, IoHandlerFactory sockets, Object... rest) {
         return new PollingEventLoop(this, thread, sockets);
+      }
+
+      @Override
+      public ChannelFuture register(Channel channel) {
+        return (channel instanceof Placed placed ? loops.get(placed.loopIndex()) : next())
+            .register(channel);
       }
     };
   }

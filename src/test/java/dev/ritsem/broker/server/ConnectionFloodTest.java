@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** What happens to new connections while the event loops are busy. */
 class ConnectionFloodTest {
   private static final int FLOOD = 501;
+  private static final int CHURN = 2_001;
 
   private final ManualClock clock = new ManualClock(0);
   private final CompletableFuture<Void> loopsGoOn = new CompletableFuture<>();
@@ -51,12 +52,34 @@ class ConnectionFloodTest {
   @Test
   void anAddressThatRarelyLogsInIsResetWithoutTheLoops() throws Exception {
     floodWithoutLogins();
-    blockLoops();
-    connect(4);
 
-    assertThatThrownBy(() -> connect().getInputStream().read())
-        .isInstanceOf(SocketException.class)
-        .hasMessageContaining("reset");
+    assertThatABurstIsReset();
+  }
+
+  @Test
+  void anAddressThatLogsInAndLeavesThousandsOfTimesASecondIsReset() throws Exception {
+    logInAndLeave(CHURN);
+
+    assertThatABurstIsReset();
+  }
+
+  @Test
+  void anAddressMayLogInAndLeaveAThousandTimesASecond() throws Exception {
+    for (int second = 0; second < 3; second++) {
+      logInAndLeave(1_000);
+      clock.advanceMs(1_000);
+    }
+
+    assertThatABurstGetsIn();
+  }
+
+  @Test
+  void aStuckLoopDoesNotKeepConnectionsFromTheOthers() throws Exception {
+    ready.complete(null);
+    block(fixture.loops.executors().get(0));
+    connect(300);
+
+    await(() -> fixture.server.connectionCount() >= 300 - 32);
   }
 
   @Test
@@ -69,20 +92,14 @@ class ConnectionFloodTest {
 
   @Test
   void anAddressWhoseClientsLogInLosesNoConnection() throws Exception {
-    ready.complete(null);
-    for (int i = 0; i < FLOOD; i++) {
-      try (Socket socket = connect()) {
-        socket.shutdownOutput();
-        assertThat(socket.getInputStream().read()).isEqualTo(-1);
-      }
-    }
+    logInAndLeave(FLOOD);
 
     assertThatABurstGetsIn();
   }
 
   @Test
   void aConnectionThatFailsBeforeItsSetUpMakesRoom() throws Exception {
-    ChannelFactory<ListenerChannel> oneAtATime = () -> new ListenerChannel("L", () -> 1, clock);
+    ChannelFactory<ListenerChannel> oneAtATime = () -> new ListenerChannel("L", 1, () -> 1, clock);
     Channel listener =
         new ServerBootstrap()
             .group(fixture.loops.acceptor(), fixture.loops.group())
@@ -97,6 +114,25 @@ class ConnectionFloodTest {
       try (Socket socket = new Socket()) {
         socket.connect(listener.localAddress());
         socket.setSoTimeout(10_000);
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+      }
+    }
+  }
+
+  private void assertThatABurstIsReset() throws Exception {
+    blockLoops();
+    connect(4 * fixture.loops.executors().size());
+
+    assertThatThrownBy(() -> connect().getInputStream().read())
+        .isInstanceOf(SocketException.class)
+        .hasMessageContaining("reset");
+  }
+
+  private void logInAndLeave(int times) throws Exception {
+    ready.complete(null);
+    for (int i = 0; i < times; i++) {
+      try (Socket socket = connect()) {
+        socket.shutdownOutput();
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
       }
     }
@@ -123,15 +159,17 @@ class ConnectionFloodTest {
   }
 
   private void blockLoops() {
-    for (EventLoop loop : fixture.loops.executors()) {
-      CompletableFuture<Void> blocked = new CompletableFuture<>();
-      loop.execute(
-          () -> {
-            blocked.complete(null);
-            loopsGoOn.join();
-          });
-      blocked.join();
-    }
+    fixture.loops.executors().forEach(this::block);
+  }
+
+  private void block(EventLoop loop) {
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          blocked.complete(null);
+          loopsGoOn.join();
+        });
+    blocked.join();
   }
 
   private void connect(int count) throws Exception {

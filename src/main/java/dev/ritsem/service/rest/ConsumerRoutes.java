@@ -7,6 +7,7 @@ import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.rest.consume.ConsumerBody;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
@@ -109,9 +111,15 @@ final class ConsumerRoutes {
   }
 
   private CompletionStage<Reply> send(BrokerId to, ConsumerCall call, RequestAccess user) {
-    return to.equals(node.nodeId())
-        ? own.answer(call, user)
-        : node.forward(to, ConsumerCall.CALL, call, user);
+    if (to.equals(node.nodeId())) {
+      return own.answer(call, user);
+    }
+    Supplier<CompletionStage<Reply>> forward =
+        () -> node.forward(to, ConsumerCall.CALL, call, user);
+    // A body waits for the other node even after its client has left.
+    return call.body().isEmpty()
+        ? forward.get()
+        : new UserMemory(node.memory()).during(user.account(), call.bytesWhileForwarded(), forward);
   }
 
   /** Asks one node after the other until one has the consumer. */

@@ -60,7 +60,7 @@ public record RitsemCall<Q, R>(
   /** Encodes a request, at the caller. */
   public EnvelopeRequestData request(Q request) {
     return new EnvelopeRequestData()
-        .setRequestData(StandardCharsets.UTF_8.encode(header() + "\n" + WireJson.write(request)))
+        .setRequestData(WireJson.encode(header() + "\n", request))
         .setRequestPrincipal(null)
         .setClientHostAddress(new byte[0]);
   }
@@ -72,15 +72,15 @@ public record RitsemCall<Q, R>(
    */
   public R result(EnvelopeResponseData response) {
     ByteBuffer data = response.responseData();
-    String text = data == null ? "" : StandardCharsets.UTF_8.decode(data.duplicate()).toString();
     if (data == null && response.errorCode() == ErrorCode.INVALID_REQUEST.code()) {
       throw new UnsupportedVersionException(
           "The node's Ritsem version does not support the call " + name);
     }
     if (response.errorCode() != ErrorCode.NONE.code()) {
+      String text = data == null ? "" : StandardCharsets.UTF_8.decode(data.duplicate()).toString();
       throw Errors.forCode(response.errorCode()).exception(text.isEmpty() ? null : text);
     }
-    return WireJson.read(text, responseType);
+    return WireJson.decode(data == null ? ByteBuffer.allocate(0) : data, responseType);
   }
 
   /** Whether an envelope contains a call of this API. */
@@ -113,9 +113,7 @@ public record RitsemCall<Q, R>(
     }
     Q arguments;
     try {
-      arguments =
-          WireJson.read(
-              StandardCharsets.UTF_8.decode(request.json().duplicate()).toString(), requestType);
+      arguments = WireJson.decode(request.json(), requestType);
     } catch (UncheckedIOException malformed) {
       arguments = null;
     }
@@ -127,8 +125,7 @@ public record RitsemCall<Q, R>(
 
   /** Encodes a response, at the node. */
   public EnvelopeResponseData response(R result) {
-    return new EnvelopeResponseData()
-        .setResponseData(StandardCharsets.UTF_8.encode(WireJson.write(result)));
+    return new EnvelopeResponseData().setResponseData(WireJson.encode("", result));
   }
 
   /** Encodes an error, at the node. */

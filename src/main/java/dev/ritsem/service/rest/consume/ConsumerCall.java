@@ -22,6 +22,9 @@ public record ConsumerCall(
   /** A body of a megabyte in which every character is escaped. */
   private static final int BYTES_MAX = 6_100_000;
 
+  private static final int ESCAPE_BYTES = 6;
+  private static final int UTF8_BYTES_MAX = 3;
+
   /** Only nodes may send it, because quotas are charged where the HTTP request arrives. */
   public static final RitsemCall<ConsumerCall, Reply> CALL =
       new RitsemCall<>(
@@ -31,6 +34,23 @@ public record ConsumerCall(
           ConsumerCall.class,
           Reply.class,
           BYTES_MAX);
+
+  /** The heap that the body takes while another node has the call: as text, and in the request. */
+  public long bytesWhileForwarded() {
+    return (long) Character.BYTES * body.length()
+        + body.chars().mapToLong(ConsumerCall::bytesInJson).sum();
+  }
+
+  /** An upper bound for a character in a string of JSON, in UTF-8. */
+  private static long bytesInJson(int character) {
+    if (character < ' ') {
+      return ESCAPE_BYTES;
+    }
+    if (character > Byte.MAX_VALUE) {
+      return UTF8_BYTES_MAX;
+    }
+    return character == '"' || character == '\\' ? 2 : 1;
+  }
 
   /** The HTTP response. Errors are responses, too. */
   @SuppressWarnings("ArrayRecordComponent") // never compared

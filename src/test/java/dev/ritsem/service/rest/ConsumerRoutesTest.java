@@ -1,0 +1,108 @@
+package dev.ritsem.service.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.LimitedCalls;
+import dev.ritsem.broker.log.Allocations;
+import dev.ritsem.service.ServiceContext;
+import dev.ritsem.service.rest.consume.ConsumerCall;
+import dev.ritsem.service.rest.consume.ConsumerOperation;
+import dev.ritsem.wire.calls.RitsemCall;
+import dev.ritsem.wire.routing.LocalMetadata;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests for a consumer in another node, which does not respond. */
+class ConsumerRoutesTest {
+  private static final int CHARACTERS = 300_000;
+
+  private final MemoryBudget memory = new MemoryBudget(100_000_000);
+  private final CompletableFuture<ConsumerCall.Reply> response = new CompletableFuture<>();
+  private final LocalMetadata metadata =
+      (LocalMetadata)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {LocalMetadata.class},
+              (self, method, arguments) -> List.of(new BrokerId(2)));
+  private final ServiceContext node =
+      (ServiceContext)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {ServiceContext.class},
+              (self, method, arguments) ->
+                  switch (method.getName()) {
+                    case "nodeId" -> new BrokerId(1);
+                    case "memory" -> memory;
+                    case "metadata" -> metadata;
+                    case "forward" -> response;
+                    default -> throw new AssertionError(method);
+                  });
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, '"', 'x', 0x20ac})
+  void aForwardedBodyIsChargedWithItsEscapes(int character) {
+    String body = Character.toString(character).repeat(CHARACTERS);
+    long forwardedBytes = ConsumerCall.CALL.request(commitOf(body)).requestData().capacity();
+
+    CompletableFuture<HttpReply> reply = post(body);
+
+    assertThat(reply).isNotDone();
+    assertThat(memory.used()).isBetween(forwardedBytes, forwardedBytes + 2 * CHARACTERS);
+    response.completeExceptionally(new TimeoutException());
+    assertThat(reply).isCompletedExceptionally();
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void aRequestWithoutABodyIsForwardedWithoutMemory() {
+    var unused = memory.transients().pin("User:ada", 100_000_000);
+
+    assertThat(post("")).isNotDone();
+  }
+
+  /** One character beyond Latin-1 makes a string take two bytes for each. */
+  @Test
+  void theEscapedFormOfABodyIsNeverAString() throws Exception {
+    ConsumerCall call = commitOf("€" + Character.toString(1).repeat(CHARACTERS));
+    EnvelopeRequestData request = ConsumerCall.CALL.request(call);
+    long bytes = request.requestData().remaining();
+
+    assertThat(ConsumerCall.CALL.arguments(RitsemCall.receive(request))).isEqualTo(call);
+    assertThat(
+            List.of(
+                Allocations.bytesOf(() -> ConsumerCall.CALL.request(call)),
+                Allocations.bytesOf(
+                    () -> ConsumerCall.CALL.arguments(RitsemCall.receive(request)))))
+        .allMatch(allocated -> allocated < 3 * bytes);
+  }
+
+  private static ConsumerCall commitOf(String body) {
+    return new ConsumerCall(ConsumerOperation.COMMIT, "g", "one", "", 0, body);
+  }
+
+  @SuppressWarnings("NullAway") // The node has no consumers of its own.
+  private CompletableFuture<HttpReply> post(String body) {
+    return new ConsumerRoutes(node, null, new UserQuotas(node))
+        .below("")
+        .get(List.of(ConsumerOperation.values()).indexOf(ConsumerOperation.COMMIT))
+        .answer()
+        .apply(
+            LimitedCalls.of(
+                "ada",
+                Map.of("group", "g", "instance", "one"),
+                "application/json",
+                body.getBytes(UTF_8)))
+        .toCompletableFuture();
+  }
+}

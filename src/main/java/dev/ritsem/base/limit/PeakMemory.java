@@ -21,6 +21,8 @@ public final class PeakMemory implements AutoCloseable {
     INFLATED,
     /** A batch that is compressed again. */
     REWRITTEN,
+    /** A record that is written again, with its new batch and its request. */
+    RESENT,
     /** A record as text and as JSON. */
     SHOWN,
     /** A parsed schema. */

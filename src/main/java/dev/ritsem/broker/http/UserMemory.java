@@ -33,9 +33,14 @@ public record UserMemory(MemoryBudget budget) {
   static SharedBudget<String>.Claim pin(SharedBudget<String> transients, String user, long bytes) {
     SharedBudget<String>.Claim claim = transients.tryPin(user, bytes);
     if (claim == null) {
-      throw HttpException.tooManyRequests(
-          "this node has no memory for more pending requests; let some finish", RETRY_S);
+      throw refusal();
     }
     return claim;
+  }
+
+  /** The response to a request that has had no effect for lack of memory. */
+  public static HttpException refusal() {
+    return HttpException.tooManyRequests(
+        "this node has no memory for more pending requests; let some finish", RETRY_S);
   }
 }

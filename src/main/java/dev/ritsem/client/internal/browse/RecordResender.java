@@ -10,6 +10,7 @@ import dev.ritsem.client.internal.diagnostics.RecordFetch;
 import dev.ritsem.client.internal.diagnostics.RecordFetch.Source;
 import dev.ritsem.wire.protocol.AbortedTransactions;
 import dev.ritsem.wire.record.BatchIterator;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -30,8 +32,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes committed records again: to another topic, or dead letters to where they come from.
- * Thread-safe; does not block.
+ * Writes committed records again: to another topic, or dead letters to where they come from. For
+ * one resend at a time; does not block.
  */
 public final class RecordResender {
   /** The batch with the record comes whole all the same. */
@@ -40,14 +42,20 @@ public final class RecordResender {
   /** Larger values stay where they are: a batch can be much smaller than its records. */
   private static final int VALUE_BYTES_MAX = 16 << 20;
 
+  /** The largest dead letter and its original, whose sizes are unknown until they are inflated. */
+  private static final long READING_BYTES = 2L * VALUE_BYTES_MAX;
+
   private final ClusterClient cluster;
   private final RecordWriter writer;
   private final Executor threads;
+  private final PeakMemory memory;
 
   /**
    * @param threads search batches, which can take long to decompress
+   * @param memory is charged with batches and records; the caller closes it
    */
-  public RecordResender(ClusterClient cluster, Executor threads, Clock clock) {
+  public RecordResender(ClusterClient cluster, Executor threads, PeakMemory memory, Clock clock) {
+    this.memory = memory;
     this.cluster = cluster;
     this.threads = threads;
     this.writer = new RecordWriter(cluster, clock);
@@ -107,13 +115,18 @@ public final class RecordResender {
         .thenCompose(
             record -> {
               if (to instanceof ToTopic named) {
-                return writer.write(named.topic(), null, contentOf(record));
+                return write(named.topic(), null, contentOf(record));
               }
               DeadLetterOrigin origin = expectedOrigin(place, record, (ToOrigin) to);
               return original(origin, record)
-                  .thenCompose(
-                      content -> writer.write(origin.topic(), origin.partition(), content));
+                  .thenCompose(content -> write(origin.topic(), origin.partition(), content));
             });
+  }
+
+  private CompletionStage<RecordPlace> write(
+      String topic, @Nullable Integer partition, Content content) {
+    memory.hold(PeakMemory.Buffer.RESENT, content.bytesWhileWritten());
+    return writer.write(topic, partition, content);
   }
 
   private static DeadLetterOrigin expectedOrigin(RecordPlace place, LogRecord letter, ToOrigin to) {
@@ -181,6 +194,7 @@ public final class RecordResender {
 
   private CompletionStage<FetchedBatches> fetch(MetadataResponseData metadata, RecordPlace place) {
     BrokerId leader = ClusterClient.leader(metadata, place.in());
+    memory.hold(PeakMemory.Buffer.RESENT, READING_BYTES);
     Source source =
         new Source(
             place.topic(),
@@ -193,16 +207,20 @@ public final class RecordResender {
             ApiKeys.FETCH,
             RecordFetch.request(source, place.offset(), FETCH_BYTES, IsolationLevel.READ_COMMITTED),
             FetchResponseData.class)
-        .thenApply(
-            response -> FetchedBatches.onlyIfSmall(response, PeakMemory.uncharged()).orThrow());
+        .thenApply(response -> FetchedBatches.onlyIfSmall(response, memory).orThrow());
   }
 
-  private static LogRecord find(FetchedBatches fetched, RecordPlace place) {
+  private LogRecord find(FetchedBatches fetched, RecordPlace place) {
     // Uncommitted records are not reported as missing, or a letter's copy would replace them.
     if (place.offset() >= fetched.lastStableOffset() && place.offset() < fetched.highWatermark()) {
       throw new InvalidRequestException(
           "The record at %s is in or after an open transaction. Try again when that has ended."
               .formatted(place));
+    }
+    // Nor are those that tiered storage has yet to download. A fetch skips compacted offsets.
+    if (!fetched.batches().hasRemaining() && place.offset() < fetched.highWatermark()) {
+      throw new OffsetNotAvailableException(
+          "The record at %s cannot be read at the moment. Try again.".formatted(place));
     }
     AbortedTransactions aborted = new AbortedTransactions(fetched.aborted());
     for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
@@ -210,7 +228,9 @@ public final class RecordResender {
       if (batch.isControl()) {
         continue;
       }
+      memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
       try (RecordIterator all = RecordIterator.outlines(batch, VALUE_BYTES_MAX)) {
+        all.skipTo(lowestIndex(batch, place.offset()));
         while (all.hasNext()) {
           LogRecord record = all.next();
           if (record.offset() == place.offset()) {
@@ -222,11 +242,18 @@ public final class RecordResender {
               throw new InvalidRequestException(
                   "The record at %s is too large to resend.".formatted(place));
             }
-            return record;
+            // A slice would keep the batch of a dead letter while its original is read.
+            return batch.isCompressed() ? record : record.detached();
           }
         }
       }
     }
     throw missing(place);
+  }
+
+  /** The index of a record in its batch, if all gaps that compaction has left come before it. */
+  private static int lowestIndex(RecordBatch batch, long offset) {
+    long fromEnd = Math.max(0, batch.nextOffset() - offset);
+    return (int) Math.max(0, batch.recordsCount() - fromEnd);
   }
 }

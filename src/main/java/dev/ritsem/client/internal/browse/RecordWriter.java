@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class RecordWriter {
   private static final int REPLICATION_MS_MAX = 3_000;
 
+  /** A record is in memory by itself, in its batch and in the request. */
+  private static final long COPIES = 3;
+
   private final ClusterClient cluster;
   private final Clock clock;
 
@@ -43,6 +46,11 @@ public final class RecordWriter {
       @Nullable ByteBuffer key, @Nullable ByteBuffer value, List<RecordHeader> headers) {
     public Content {
       headers = List.copyOf(headers);
+    }
+
+    /** The heap that it takes until it is written. */
+    public long bytesWhileWritten() {
+      return COPIES * BatchBuilder.sizeInBytesMax(key, value, headers);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.service.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
@@ -30,15 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What users do with single records. */
 final class RecordActions {
-  /** The largest record, as it is read and as it is written. */
-  private static final long RESENDING_BYTES = 32 << 20;
-
-  /**
-   * A value is in memory by itself, in its batch and in the request. The defaults of a schema can
-   * make it far larger than the body.
-   */
-  private static final long VALUE_COPIES = 3;
-
   /** The kind of the changes that are written records. */
   static final String KIND = "records";
 
@@ -86,19 +78,18 @@ final class RecordActions {
     ByteBuffer key = bytes(body.json().path("key"));
     JsonNode value = body.json().path("value");
     return value(value, topic, body.json().path("schema").asBoolean(), cluster)
+        .thenApply(bytes -> new Content(key, bytes, headers))
         .thenCompose(
-            bytes ->
+            // The defaults of a schema can make a value far larger than the body.
+            content ->
                 new UserMemory(cluster.parts().node().memory())
                     .during(
                         call.owner(),
-                        bytes == null ? 0 : VALUE_COPIES * bytes.remaining(),
+                        content.bytesWhileWritten(),
                         () ->
                             cluster
                                 .writer()
-                                .write(
-                                    topic,
-                                    body.number("partition").orElse(null),
-                                    new Content(key, bytes, headers))))
+                                .write(topic, body.number("partition").orElse(null), content)))
         .thenApply(
             place ->
                 Outcome.recorded(
@@ -160,8 +151,11 @@ final class RecordActions {
     body.json().path("origins").forEach(origin -> origins.add(origin.asText()));
     RecordResender.Target target =
         to == null ? new RecordResender.ToOrigin(origins) : new RecordResender.ToTopic(to);
-    return new UserMemory(cluster.parts().node().memory())
-        .during(call.owner(), RESENDING_BYTES, () -> cluster.resender().resend(records, target))
+    PeakMemory memory = new PeakMemory(cluster.parts().node().memory().transients(), call.owner());
+    return cluster
+        .resender(memory)
+        .resend(records, target)
+        .whenComplete((resent, failure) -> memory.close())
         .thenApply(resent -> outcome(topic, records.size(), resent, explain(call, resent, to)));
   }
 
@@ -179,7 +173,9 @@ final class RecordActions {
   private static Outcome outcome(String topic, int wanted, Resent resent, String problem) {
     int count = resent.written().size();
     if (count == 0) {
-      throw HttpException.badRequest(problem);
+      throw resent.failure() instanceof PeakMemory.NoMemoryNow
+          ? UserMemory.refusal()
+          : HttpException.badRequest(problem);
     }
     String to =
         resent.written().stream()

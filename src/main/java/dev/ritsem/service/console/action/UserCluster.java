@@ -1,5 +1,6 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.internal.admin.ClusterGroups;
@@ -64,7 +65,8 @@ record UserCluster(RequestAccess user, Parts parts) {
     return new RecordWriter(client(), parts.node().clock());
   }
 
-  RecordResender resender() {
-    return new RecordResender(client(), parts.threads().of(user.account()), parts.node().clock());
+  RecordResender resender(PeakMemory memory) {
+    return new RecordResender(
+        client(), parts.threads().of(user.account()), memory, parts.node().clock());
   }
 }

@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.Lazy;
 import dev.ritsem.base.config.NearestName;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.ConnectionEvent;
@@ -160,7 +161,8 @@ public final class ClusterSession implements AutoCloseable {
 
   /** Sends records again. */
   public RecordResender resender() {
-    return new RecordResender(connection.get().cluster(), Runnable::run, SystemClock.INSTANCE);
+    return new RecordResender(
+        connection.get().cluster(), Runnable::run, PeakMemory.uncharged(), SystemClock.INSTANCE);
   }
 
   /** The cluster's schemas. */

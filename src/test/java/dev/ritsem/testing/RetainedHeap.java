@@ -41,6 +41,21 @@ public final class RetainedHeap {
     return bytes;
   }
 
+  /**
+   * By how much an action makes the live heap of the whole JVM grow. Inexact, but it also sees what
+   * waits for a future.
+   */
+  public static long growthBy(Runnable action) {
+    long before = liveBytes();
+    action.run();
+    return liveBytes() - before;
+  }
+
+  private static long liveBytes() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
   private void reach(@Nullable Object value) {
     if (value != null && !(value instanceof Enum<?>) && seen.add(value)) {
       waiting.add(value);

@@ -198,12 +198,14 @@ record ClusterRoutes(ServiceContext node) {
                 body.path("partitions_count").asInt(BY_DEFAULT),
                 (short) body.path("replication_factor").asInt(BY_DEFAULT))
             .configs(configs);
+    // The tree can be many times as large as the body, so no later stage may refer to it.
+    boolean validatesOnly = body.path("validate_only").asBoolean();
     Admin admin = admin(call);
     return admin
         .validateTopic(wanted)
         .thenCompose(
             topic ->
-                body.path("validate_only").asBoolean()
+                validatesOnly
                     ? CompletableFuture.completedFuture(topic)
                     : admin.createTopic(wanted).thenApply(created -> topic))
         .thenApply(

@@ -77,6 +77,8 @@ final class RecordActions {
     }
     ByteBuffer key = bytes(body.json().path("key"));
     JsonNode value = body.json().path("value");
+    // The tree can be many times as large as the body, so no later stage may refer to it.
+    Integer partition = body.number("partition").orElse(null);
     return value(value, topic, body.json().path("schema").asBoolean(), cluster)
         .thenApply(bytes -> new Content(key, bytes, headers))
         .thenCompose(
@@ -86,10 +88,7 @@ final class RecordActions {
                     .during(
                         call.owner(),
                         content.bytesWhileWritten(),
-                        () ->
-                            cluster
-                                .writer()
-                                .write(topic, body.number("partition").orElse(null), content)))
+                        () -> cluster.writer().write(topic, partition, content)))
         .thenApply(
             place ->
                 Outcome.recorded(

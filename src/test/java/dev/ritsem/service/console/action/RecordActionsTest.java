@@ -14,6 +14,7 @@ import dev.ritsem.broker.http.LimitedCalls;
 import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.FaultyCluster;
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -76,6 +78,20 @@ class RecordActionsTest {
     response.completeExceptionally(new TimeoutException());
     assertThat(written).isCompletedExceptionally();
     assertThat(memory.used()).isZero();
+  }
+
+  /** The tree of each body takes about 6 MB. */
+  @Test
+  void aRecordThatWaitsForItsSchemaDoesNotKeepTheTreeOfItsBody() {
+    String body =
+        "{\"schema\":true,\"value\":\"1\",\"unknown\":[%s0]}"
+            .formatted("{\"a\":{}},".repeat(19_000));
+
+    long bytes =
+        RetainedHeap.growthBy(
+            () -> IntStream.range(0, 30).forEach(i -> assertThat(run(0, body)).isNotDone()));
+
+    assertThat(bytes).isLessThan(60 * MB);
   }
 
   @Test

@@ -20,6 +20,7 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -208,6 +209,7 @@ public final class CoordinatorRuntime<
       return query.done();
     }
     TopicImage image = topicImage();
+    List<ActorRef<PartitionCoordinator.Command>> actors = new ArrayList<>();
     for (int partition = 0; image != null && partition < image.partitions().size(); partition++) {
       if (!leads(image, partition)) {
         continue;
@@ -218,6 +220,10 @@ public final class CoordinatorRuntime<
         query.fail(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "A partition is being loaded");
         return query.done();
       }
+      actors.add(actor);
+    }
+    // Only now: a refused client can ask again at once, and nothing would bound what it has queued.
+    for (ActorRef<PartitionCoordinator.Command> actor : actors) {
       query.expect();
       actor.tell(new PartitionCoordinator.RunQuery(query));
     }

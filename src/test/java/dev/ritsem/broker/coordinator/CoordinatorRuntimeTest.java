@@ -593,6 +593,36 @@ class CoordinatorRuntimeTest {
     assertThat(entityIds()).containsExactlyInAnyOrder(ENTITY, CoordinatorFixture.entityOf(1));
   }
 
+  /** Its client has the response and may ask again at once, so such queries would pile up. */
+  @Test
+  void aQueryThatIsRefusedDuringALoadWaitsAtNoOtherPartition() {
+    serve(1);
+    add(1);
+    broker.keepLoads();
+    broker.lead(1, 1);
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    broker.runtime.tell(
+        new Counters.Request(ENTITY, Action.READ, 0, Counters.onResponse(busy::join)));
+
+    try {
+      WeakReference<?> query = refusedQuery();
+      Patience.await(
+          "the query is collected",
+          () -> {
+            System.gc();
+            return query.get() == null;
+          });
+    } finally {
+      busy.complete(null);
+    }
+  }
+
+  private WeakReference<?> refusedQuery() {
+    List<Counter> asked = new ArrayList<>();
+    assertThat(broker.runtime.collect(asked::add)).isCompletedExceptionally();
+    return new WeakReference<>(asked);
+  }
+
   @Test
   void waitingRequestsAreAnsweredWhenTheNodeStops() throws Exception {
     serve(1);

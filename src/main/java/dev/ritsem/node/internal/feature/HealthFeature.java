@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.feature;
 
 import akka.Done;
+import dev.ritsem.base.concurrent.Lazy;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
@@ -15,8 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,10 +58,16 @@ public final class HealthFeature implements Feature {
   }
 
   NodeProbes probes(NodeContext node) {
+    Lazy<List<LoopProbe>> loops =
+        new Lazy<>(
+            () ->
+                IntStream.range(0, node.machine().eventLoops())
+                    .mapToObj(loop -> probeOf(node, loop))
+                    .toList());
     return new NodeProbes() {
       @Override
       public CompletionStage<List<String>> livenessFailures() {
-        return faults(node);
+        return faults(node, loops.get());
       }
 
       @Override
@@ -73,7 +78,7 @@ public final class HealthFeature implements Feature {
   }
 
   /** What only a restart repairs. */
-  private static CompletionStage<List<String>> faults(NodeContext node) {
+  private static CompletionStage<List<String>> faults(NodeContext node, List<LoopProbe> loops) {
     List<String> failed =
         new ArrayList<>(
             failedDirectories(
@@ -82,31 +87,19 @@ public final class HealthFeature implements Feature {
         .keepsFailing()
         .ifPresent(
             actor -> failed.add("the actor %s fails again after each restart".formatted(actor)));
-    return stoppedLoops(node)
+    return stoppedLoops(loops)
         .thenApply(stopped -> Stream.concat(stopped.stream(), failed.stream()).toList());
   }
 
-  private static CompletionStage<List<String>> stoppedLoops(NodeContext node) {
-    List<CompletableFuture<List<String>>> loops =
-        IntStream.range(0, node.machine().eventLoops())
-            .mapToObj(loop -> isStopped(node, loop))
-            .toList();
+  private static CompletionStage<List<String>> stoppedLoops(List<LoopProbe> probes) {
+    List<CompletableFuture<List<String>>> loops = probes.stream().map(LoopProbe::failures).toList();
     return CompletableFuture.allOf(loops.toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> loops.stream().flatMap(loop -> loop.join().stream()).toList());
   }
 
-  private static CompletableFuture<List<String>> isStopped(NodeContext node, int loop) {
-    return isStopped(
+  private static LoopProbe probeOf(NodeContext node, int loop) {
+    return new LoopProbe(
         node.system().dispatchers().lookup(ActorDispatchers.eventLoop(loop)), loop, LOOP_MS_MAX);
-  }
-
-  /** Gives a reason if an event loop does not run a task in time. */
-  static CompletableFuture<List<String>> isStopped(Executor executor, int loop, long msMax) {
-    return CompletableFuture.supplyAsync(List::<String>of, executor)
-        .completeOnTimeout(
-            List.of("event loop %s has been unresponsive for %s ms".formatted(loop, msMax)),
-            msMax,
-            TimeUnit.MILLISECONDS);
   }
 
   private List<String> obstacles(NodeContext node) {

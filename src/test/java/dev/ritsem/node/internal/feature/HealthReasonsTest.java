@@ -3,8 +3,11 @@ package dev.ritsem.node.internal.feature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class HealthReasonsTest {
@@ -40,8 +43,34 @@ class HealthReasonsTest {
 
   @Test
   void anEventLoopThatStandsStillMakesTheNodeUnhealthy() {
-    assertThat(HealthFeature.isStopped(task -> {}, 2, 1).join())
+    assertThat(new LoopProbe(task -> {}, 2, 1).failures().join())
         .containsExactly("event loop 2 has been unresponsive for 1 ms");
-    assertThat(HealthFeature.isStopped(Runnable::run, 2, 60_000).join()).isEmpty();
+    assertThat(new LoopProbe(Runnable::run, 2, 60_000).failures().join()).isEmpty();
+  }
+
+  @Test
+  void probesOfAStalledLoopLeaveOneTaskInItsQueue() {
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    LoopProbe probe = new LoopProbe(tasks::add, 2, 1);
+    for (int i = 0; i < 10; i++) {
+      assertThat(probe.failures().join()).isNotEmpty();
+    }
+    assertThat(tasks).hasSize(1);
+
+    tasks.remove().run();
+
+    assertThat(probe.failures().join()).isNotEmpty();
+    assertThat(tasks).as("the loop is tested again").hasSize(1);
+  }
+
+  @Test
+  void probesThatShareATaskSucceedWithIt() {
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    LoopProbe probe = new LoopProbe(tasks::add, 2, 60_000);
+    List<CompletableFuture<List<String>>> probes = List.of(probe.failures(), probe.failures());
+
+    tasks.remove().run();
+
+    assertThat(probes).allSatisfy(one -> assertThat(one).isCompletedWithValue(List.of()));
   }
 }

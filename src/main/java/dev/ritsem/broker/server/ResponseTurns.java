@@ -2,13 +2,13 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
-import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.Limiter;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -16,8 +16,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * Limits how many responses coordinators and partitions build for one user at a time. Such a
  * response can be as large as the state that it describes, and is charged only when it is complete.
- * Other requests wait for their turn, charged as requests; if their connection is lost by then,
- * they end without their handler. Thread-safe.
+ * Other requests wait for their turn, charged as requests. When their connection is lost, they
+ * leave the queue and end without their handler. Thread-safe.
  */
 public final class ResponseTurns {
   private static final int AT_A_TIME = 2;
@@ -58,14 +58,56 @@ public final class ResponseTurns {
     APIS.forEach(api -> handlers.computeIfPresent(api, (same, handler) -> turns.around(handler)));
   }
 
+  /** Whether the requests of an API wait for such turns. */
+  public static boolean applyTo(ApiKeys api) {
+    return APIS.contains(api);
+  }
+
   private <Q extends ApiMessage> RequestHandler<Q> around(RequestHandler<Q> handler) {
     return (request, context, reply) -> {
       Queue queue = new Queue(reply.account(), groupOf(request));
-      Callbacks.logFailure(
-          inWork
-              .acquireWhenFree(queue, AT_A_TIME, context.connection().eventLoop())
-              .thenRun(() -> handle(handler, request, context, new Turn(queue, reply))));
+      Consumer<Reply> handling = to -> handle(handler, request, context, to);
+      if (inWork.tryAcquire(queue, 1, Long.MAX_VALUE, AT_A_TIME)) {
+        handling.accept(new Turn(queue, reply));
+      } else {
+        new Waiting(queue, context.connection(), reply, handling).join();
+      }
     };
+  }
+
+  /** A request in a queue. All but {@link #admit} runs on the event loop. */
+  private final class Waiting {
+    private final Queue queue;
+    private final Connection connection;
+    private final Reply reply;
+    private final Consumer<Reply> handling;
+    private final Runnable admit;
+    private final Runnable onClose = this::leaveIfLost;
+
+    Waiting(Queue queue, Connection connection, Reply reply, Consumer<Reply> handling) {
+      this.queue = queue;
+      this.connection = connection;
+      this.reply = reply;
+      this.handling = handling;
+      this.admit = () -> connection.eventLoop().execute(this::begin);
+    }
+
+    void join() {
+      inWork.runWhenFree(queue, AT_A_TIME, admit);
+      connection.onClose(onClose);
+    }
+
+    private void begin() {
+      connection.forgetOnClose(onClose);
+      handling.accept(new Turn(queue, reply));
+    }
+
+    // The connection of a stopping node is not lost: it waits for its responses.
+    private void leaveIfLost() {
+      if (connection.isLost() && inWork.withdraw(queue, AT_A_TIME, admit)) {
+        handling.accept(reply);
+      }
+    }
   }
 
   private static String groupOf(ApiMessage request) {

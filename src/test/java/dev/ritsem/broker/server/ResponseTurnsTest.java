@@ -3,6 +3,7 @@ package dev.ritsem.broker.server;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
@@ -138,6 +139,55 @@ class ResponseTurnsTest {
     assertThat(ofOpenConnection).isCompleted();
   }
 
+  @Test
+  void aWaitingRequestEndsWithItsConnectionWhileEarlierOnesStillRun() {
+    ClosableConnection staying = new ClosableConnection();
+    ClosableConnection leaving = new ClosableConnection();
+    var unused = List.of(fetch(staying), fetch(staying));
+    CompletableFuture<ApiMessage> lost = fetch(leaving);
+    CompletableFuture<ApiMessage> behind = fetch(staying);
+
+    leaving.close();
+
+    assertThat(lost).isCompleted();
+    assertThat(fetch(leaving)).as("of a connection that is already lost").isCompleted();
+    assertThat(inWork).hasSize(2);
+
+    inWork.get(0).send(new OffsetFetchResponseData());
+    assertThat(inWork).hasSize(3);
+    inWork.get(2).send(new OffsetFetchResponseData());
+    assertThat(behind).isCompleted();
+    assertThat(staying.listeners()).isZero();
+  }
+
+  @Test
+  void aWaitingRequestOfAStoppingNodeKeepsItsPlace() {
+    Connection stopping =
+        new Connection() {
+          @Override
+          public String listenerName() {
+            return "PLAINTEXT";
+          }
+
+          @Override
+          public ScheduledExecutorService eventLoop() {
+            return channel.eventLoop();
+          }
+
+          @Override
+          public void onClose(Runnable listener) {
+            listener.run();
+          }
+        };
+    assertThat(List.of(fetch(stopping), fetch(stopping), fetch(stopping)))
+        .noneMatch(CompletableFuture::isDone);
+
+    inWork.get(0).send(new OffsetFetchResponseData());
+    channel.runPendingTasks();
+
+    assertThat(inWork).hasSize(3);
+  }
+
   @SuppressWarnings("unchecked")
   private static CompletableFuture<ApiMessage> start(
       RequestHandler<?> handler, ApiKeys api, Connection client) {
@@ -148,6 +198,10 @@ class ResponseTurnsTest {
             new RequestContext(client, api, api.latestVersion(), 0, null, false),
             new HandlerCalls.FutureReply(sent, new AtomicLong()));
     return sent;
+  }
+
+  private CompletableFuture<ApiMessage> fetch(Connection client) {
+    return start(requireNonNull(handlers.get(ApiKeys.OFFSET_FETCH)), ApiKeys.OFFSET_FETCH, client);
   }
 
   @SuppressWarnings("unchecked")

@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.assembly;
 
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
@@ -9,6 +10,7 @@ import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestDispatcher;
 import dev.ritsem.broker.server.RequestPayer;
+import dev.ritsem.broker.server.ResponseTurns;
 import dev.ritsem.client.internal.transport.LocalBroker;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
@@ -35,6 +37,12 @@ public final class NodeLocalBroker implements LocalBroker {
   private final List<InProcessConnection> connections;
   private final MemoryBudget memory;
   private final EnvelopeTurns envelopes;
+
+  /**
+   * The node's own listings and descriptions are calls too, so that they leave their queue when
+   * they expire. Their readers limit their size, so they take nothing from the users' budget.
+   */
+  private final SharedBudget<String> ownReadings = MemoryBudget.unlimited().transients();
 
   /**
    * @param listenerName clients get the endpoints of this listener
@@ -69,16 +77,16 @@ public final class NodeLocalBroker implements LocalBroker {
   public Runnable dispatchOwn(
       ApiKeys api, short version, String clientId, ApiMessage request, Consumer<ApiMessage> reply) {
     String payer = RequestPayer.of(api, request).orElse(null);
-    if (payer == null) {
+    if (payer == null && !ResponseTurns.applyTo(api)) {
       return LocalBroker.super.dispatchOwn(api, version, clientId, request, reply);
     }
     LocalUserCall call =
         new LocalUserCall(
             connectionOf(clientId),
-            payer,
+            payer == null ? InProcessConnection.ACCOUNT : payer,
             request,
             new LocalReply(api, reply),
-            memory.transients());
+            payer == null ? ownReadings : memory.transients());
     if (api != ApiKeys.ENVELOPE) {
       run(call, api, version, clientId, request, call);
       return () -> abandon(call, api);

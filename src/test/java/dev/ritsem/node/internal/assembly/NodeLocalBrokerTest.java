@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.assembly;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
@@ -14,9 +15,12 @@ import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.InProcessConnection;
+import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestDispatcher;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.RequestServices;
+import dev.ritsem.broker.server.ResponseTurns;
 import dev.ritsem.broker.server.handler.AskedVerifier;
 import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
@@ -40,6 +44,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -52,6 +57,8 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -241,6 +248,37 @@ class NodeLocalBrokerTest {
       loop.runTasks();
       assertThat(responses).allSatisfy(response -> assertThat(response).isCompleted());
     }
+  }
+
+  /** Users cause them over HTTP, and get their response before the node has its own. */
+  @Test
+  void theNodesOwnListingsAreDroppedIfTheyExpireBeforeTheirTurn() {
+    Queue<Reply> inWork = new ArrayDeque<>();
+    Map<ApiKeys, RequestHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
+    handlers.put(ApiKeys.LIST_GROUPS, (request, context, reply) -> inWork.add(reply));
+    ResponseTurns.addTo(handlers);
+    serve(ApiKeys.LIST_GROUPS, requireNonNull(handlers.get(ApiKeys.LIST_GROUPS)));
+    List<CompletableFuture<ApiMessage>> expired =
+        Stream.generate(this::listGroups).limit(10).toList();
+
+    expire();
+    assertThat(expired).allMatch(CompletableFuture::isCompletedExceptionally);
+
+    CompletableFuture<ApiMessage> later = listGroups();
+    for (int i = 0; i < 3; i++) {
+      assertThat(inWork.element().account()).isEqualTo(InProcessConnection.ACCOUNT);
+      inWork.remove().send(new ListGroupsResponseData());
+      loop.runTasks();
+    }
+    assertThat(later).isCompleted();
+    assertThat(inWork).isEmpty();
+  }
+
+  private CompletableFuture<ApiMessage> listGroups() {
+    CompletionStage<ApiMessage> response =
+        client.send(SELF, ApiKeys.LIST_GROUPS, new ListGroupsRequestData(), (short) 5);
+    loop.runTasks();
+    return response.toCompletableFuture();
   }
 
   /** Returns the users in the order in which they are served. Only Mallory's take time. */

@@ -1,12 +1,15 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.wire.protocol.WireRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -19,6 +22,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public final class LocalUserCall implements Connection, Reply {
   /** The objects of a request and of its handling. */
   private static final int OBJECT_BYTES = 2_048;
+
+  /** A batch of share state, in the request and in its handler's copy. */
+  private static final int STATE_BATCH_BYTES = 80;
+
+  /** The ID of a share group is also part of the key by which its request waits. */
+  private static final int GROUP_ID_COPIES = 2;
 
   private final InProcessConnection node;
   private final String payer;
@@ -65,6 +74,17 @@ public final class LocalUserCall implements Connection, Reply {
           .flatMap(topic -> topic.partitionData().stream())
           .mapToLong(partition -> WireRecords.bytesOf(partition.records()).remaining())
           .sum();
+    }
+    if (request instanceof WriteShareGroupStateRequestData write) {
+      long batches =
+          write.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .mapToLong(partition -> partition.stateBatches().size())
+              .sum();
+      return GROUP_ID_COPIES * HeapSize.of(write.groupId()) + STATE_BATCH_BYTES * batches;
+    }
+    if (request instanceof InitializeShareGroupStateRequestData initialize) {
+      return GROUP_ID_COPIES * HeapSize.of(initialize.groupId());
     }
     return request instanceof EnvelopeRequestData envelope ? envelope.requestData().limit() : 0;
   }

@@ -12,8 +12,10 @@ import dev.ritsem.broker.server.RequestDispatcher;
 import dev.ritsem.broker.server.RequestPayer;
 import dev.ritsem.broker.server.ResponseTurns;
 import dev.ritsem.client.internal.transport.LocalBroker;
+import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -76,7 +78,7 @@ public final class NodeLocalBroker implements LocalBroker {
   @Override
   public Runnable dispatchOwn(
       ApiKeys api, short version, String clientId, ApiMessage request, Consumer<ApiMessage> reply) {
-    String payer = RequestPayer.of(api, request).orElse(null);
+    String payer = payerOf(api, request).orElse(null);
     if (payer == null && !ResponseTurns.applyTo(api)) {
       return LocalBroker.super.dispatchOwn(api, version, clientId, request, reply);
     }
@@ -98,6 +100,13 @@ public final class NodeLocalBroker implements LocalBroker {
         abandon(call, api);
       }
     };
+  }
+
+  /** Changes of share state need no connection of their own, but wait for their user's turn. */
+  private static Optional<String> payerOf(ApiKeys api, ApiMessage request) {
+    return api == ApiKeys.WRITE_SHARE_GROUP_STATE || api == ApiKeys.INITIALIZE_SHARE_GROUP_STATE
+        ? PayerTag.in(request)
+        : RequestPayer.of(api, request);
   }
 
   private static void abandon(LocalUserCall call, ApiKeys api) {

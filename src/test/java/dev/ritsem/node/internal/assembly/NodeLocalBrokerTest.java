@@ -57,9 +57,11 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
@@ -272,6 +274,49 @@ class NodeLocalBrokerTest {
     }
     assertThat(later).isCompleted();
     assertThat(inWork).isEmpty();
+  }
+
+  /** Their sender forgets them and tries again, while they wait for a paused user's turn. */
+  @Test
+  void expiredChangesOfShareStateStayChargedToTheirUser() {
+    String group = "g".repeat(30_000);
+    WriteShareGroupStateRequestData.PartitionData batches =
+        new WriteShareGroupStateRequestData.PartitionData()
+            .setStateBatches(
+                Stream.generate(WriteShareGroupStateRequestData.StateBatch::new)
+                    .limit(2_000)
+                    .toList());
+    WriteShareGroupStateRequestData write =
+        new WriteShareGroupStateRequestData()
+            .setGroupId(group)
+            .setTopics(
+                List.of(
+                    new WriteShareGroupStateRequestData.WriteStateData()
+                        .setPartitions(List.of(batches))));
+
+    assertThat(chargeAfterExpiry(ApiKeys.WRITE_SHARE_GROUP_STATE, write))
+        .isGreaterThan(30_000 + 2_000 * 40);
+    assertThat(
+            chargeAfterExpiry(
+                ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
+                new InitializeShareGroupStateRequestData().setGroupId(group)))
+        .isGreaterThan(30_000);
+  }
+
+  /** Also checks that the response ends the charge. */
+  private long chargeAfterExpiry(ApiKeys api, ApiMessage request) {
+    Queue<Reply> waiting = new ArrayDeque<>();
+    serve(api, (same, context, reply) -> waiting.add(reply));
+    PayerTag.add(request, ADA);
+    CompletionStage<ApiMessage> response = client.send(SELF, api, request, (short) 0);
+    loop.runTasks();
+    expire();
+    assertThat(response).isCompletedExceptionally();
+    long charge = memory.transients().byOwner().getOrDefault(ADA, 0L);
+
+    waiting.remove().send(api.messageType.newResponse());
+    assertThat(memory.transients().used()).isZero();
+    return charge;
   }
 
   private CompletableFuture<ApiMessage> listGroups() {

@@ -6,9 +6,12 @@ import dev.ritsem.wire.protocol.WireRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -30,7 +33,7 @@ public final class LocalUserCall implements Connection, Reply {
   private static final int GROUP_ID_COPIES = 2;
 
   private final InProcessConnection node;
-  private final String payer;
+  private final String account;
   private final ApiMessage request;
   private final Reply reply;
   private final SharedBudget<String>.Claim claim;
@@ -46,11 +49,25 @@ public final class LocalUserCall implements Connection, Reply {
       ApiMessage request,
       Reply reply,
       SharedBudget<String> budget) {
+    this(node, payer, request, reply, budget.pin(payer, 0));
+  }
+
+  /**
+   * A call that handlers see as one of {@code account}, whoever owns the claim.
+   *
+   * @param claim is released with the response
+   */
+  public LocalUserCall(
+      InProcessConnection node,
+      String account,
+      ApiMessage request,
+      Reply reply,
+      SharedBudget<String>.Claim claim) {
     this.node = node;
-    this.payer = payer;
+    this.account = account;
     this.request = request;
     this.reply = reply;
-    this.claim = budget.pin(payer, 0);
+    this.claim = claim;
   }
 
   /** The sender has stopped waiting. Called on the event loop. */
@@ -86,6 +103,15 @@ public final class LocalUserCall implements Connection, Reply {
     if (request instanceof InitializeShareGroupStateRequestData initialize) {
       return GROUP_ID_COPIES * HeapSize.of(initialize.groupId());
     }
+    if (request instanceof ReadShareGroupStateRequestData read) {
+      return GROUP_ID_COPIES * HeapSize.of(read.groupId());
+    }
+    if (request instanceof ReadShareGroupStateSummaryRequestData summary) {
+      return GROUP_ID_COPIES * HeapSize.of(summary.groupId());
+    }
+    if (request instanceof DeleteShareGroupStateRequestData delete) {
+      return GROUP_ID_COPIES * HeapSize.of(delete.groupId());
+    }
     return request instanceof EnvelopeRequestData envelope ? envelope.requestData().limit() : 0;
   }
 
@@ -101,12 +127,12 @@ public final class LocalUserCall implements Connection, Reply {
 
   @Override
   public String account() {
-    return payer;
+    return account;
   }
 
   @Override
   public Object orderKey() {
-    return List.of(node, payer);
+    return List.of(node, account);
   }
 
   @Override

@@ -81,6 +81,7 @@ public final class SharePersister {
       ApiMessage request,
       Class<T> type,
       Function<T, R> result) {
+    PayerTag.add(request, account);
     int characters = key.groupId().length();
     if (!pendingCharacters.tryAcquire(
         account, characters, Long.MAX_VALUE, PENDING_CHARACTERS_MAX)) {
@@ -149,7 +150,6 @@ public final class SharePersister {
                                     .setPartition(key.partition())
                                     .setStateEpoch(stateEpoch)
                                     .setStartOffset(startOffset)))));
-    PayerTag.add(request, account);
     return askFor(
         account,
         key,
@@ -229,7 +229,6 @@ public final class SharePersister {
                                         change.batches().stream()
                                             .map(SharePersister::batch)
                                             .toList())))));
-    PayerTag.add(request, account);
     return askFor(
         account,
         key,
@@ -278,7 +277,7 @@ public final class SharePersister {
   }
 
   /** Reads the state without its batches, for administrators. The caller limits their number. */
-  public CompletionStage<ShareState> summary(SharePartitionKey key) {
+  public CompletionStage<ShareState> summary(SharePartitionKey key, String account) {
     ReadShareGroupStateSummaryRequestData request =
         new ReadShareGroupStateSummaryRequestData()
             .setGroupId(key.groupId())
@@ -291,6 +290,7 @@ public final class SharePersister {
                                 new ReadShareGroupStateSummaryRequestData.PartitionData()
                                     .setPartition(key.partition())
                                     .setLeaderEpoch(-1)))));
+    PayerTag.add(request, account);
     return ask(
         key,
         ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,

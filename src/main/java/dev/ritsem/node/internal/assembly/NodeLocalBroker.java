@@ -16,6 +16,7 @@ import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -33,6 +34,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeLocalBroker implements LocalBroker {
   private static final Logger logger = LoggerFactory.getLogger(NodeLocalBroker.class);
+
+  /** Changes of share state need no connection of their own, but wait for their user's turn. */
+  private static final Set<ApiKeys> SHARE_STATE_OF_USER =
+      Set.of(ApiKeys.WRITE_SHARE_GROUP_STATE, ApiKeys.INITIALIZE_SHARE_GROUP_STATE);
+
+  /** These are served as the node's own. Their user pays only for those that have expired. */
+  private static final Set<ApiKeys> SHARE_STATE_OF_NODE =
+      Set.of(
+          ApiKeys.READ_SHARE_GROUP_STATE,
+          ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
+          ApiKeys.DELETE_SHARE_GROUP_STATE);
 
   private final BrokerAddress address;
   private final RequestDispatcher dispatcher;
@@ -85,10 +97,14 @@ public final class NodeLocalBroker implements LocalBroker {
     LocalUserCall call =
         new LocalUserCall(
             connectionOf(clientId),
-            payer == null ? InProcessConnection.ACCOUNT : payer,
+            payer == null || SHARE_STATE_OF_NODE.contains(api)
+                ? InProcessConnection.ACCOUNT
+                : payer,
             request,
             new LocalReply(api, reply),
-            payer == null ? ownReadings : memory.transients());
+            payer == null
+                ? ownReadings.pin(InProcessConnection.ACCOUNT, 0)
+                : memory.transients().pin(payer, 0));
     if (api != ApiKeys.ENVELOPE) {
       run(call, api, version, clientId, request, call);
       return () -> abandon(call, api);
@@ -102,9 +118,8 @@ public final class NodeLocalBroker implements LocalBroker {
     };
   }
 
-  /** Changes of share state need no connection of their own, but wait for their user's turn. */
   private static Optional<String> payerOf(ApiKeys api, ApiMessage request) {
-    return api == ApiKeys.WRITE_SHARE_GROUP_STATE || api == ApiKeys.INITIALIZE_SHARE_GROUP_STATE
+    return SHARE_STATE_OF_USER.contains(api) || SHARE_STATE_OF_NODE.contains(api)
         ? PayerTag.in(request)
         : RequestPayer.of(api, request);
   }

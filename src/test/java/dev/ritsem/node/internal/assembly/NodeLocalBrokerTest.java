@@ -55,12 +55,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -301,6 +304,34 @@ class NodeLocalBrokerTest {
                 ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
                 new InitializeShareGroupStateRequestData().setGroupId(group)))
         .isGreaterThan(30_000);
+  }
+
+  @Test
+  void expiredReadsAndDeletionsOfShareStateStayChargedToTheirUser() {
+    String group = "g".repeat(30_000);
+    List<ApiMessage> requests =
+        List.of(
+            new ReadShareGroupStateRequestData().setGroupId(group),
+            new ReadShareGroupStateSummaryRequestData().setGroupId(group),
+            new DeleteShareGroupStateRequestData().setGroupId(group));
+
+    for (ApiMessage request : requests) {
+      assertThat(chargeAfterExpiry(ApiKeys.forId(request.apiKey()), request)).isGreaterThan(30_000);
+    }
+  }
+
+  /** A user who is slowed down or has no room must still get and delete its state. */
+  @Test
+  void aReadOfShareStateIsServedAsTheNode() {
+    List<String> accounts = new ArrayList<>();
+    serve(ApiKeys.READ_SHARE_GROUP_STATE, (same, context, reply) -> accounts.add(reply.account()));
+    ApiMessage read = new ReadShareGroupStateRequestData();
+    PayerTag.add(read, ADA);
+
+    var unused = client.send(SELF, ApiKeys.READ_SHARE_GROUP_STATE, read, (short) 0);
+    loop.runTasks();
+
+    assertThat(accounts).containsExactly(InProcessConnection.ACCOUNT);
   }
 
   /** Also checks that the response ends the charge. */

@@ -226,7 +226,7 @@ public final class DescribeShareGroupOffsetsHandler
 
   private CompletionStage<?> lookUp(Lookup one, String payer) {
     return persister
-        .summary(one.key())
+        .summary(one.key(), payer)
         .thenCombine(
             ends.of(one.topic(), one.key().partition(), payer),
             (state, end) -> answer(one.answer(), state, end))

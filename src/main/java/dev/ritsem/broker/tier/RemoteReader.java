@@ -33,6 +33,12 @@ final class RemoteReader {
 
   private static final int REPORTED_MAX = 100;
 
+  /**
+   * So many reads wait for one download. They stay attached to it after their requests have ended,
+   * so further ones only pause, and ask again.
+   */
+  private static final int SHARING_READS_MAX = 100;
+
   private final PartLoader.Services services;
   private final RemoteBatchCache cache;
   private final Downloads downloads;
@@ -281,7 +287,7 @@ final class RemoteReader {
     CompletableFuture<Void> begun = new CompletableFuture<>();
     CompletableFuture<Void> before = underWay.putIfAbsent(wanted, begun);
     if (before != null) {
-      return before;
+      return before.getNumberOfDependents() < SHARING_READS_MAX ? before : services.calls().pause();
     }
     Callbacks.onComplete(begun, (part, failure) -> underWay.remove(wanted, begun));
     String topic = segment.topicIdPartition().topic();

@@ -191,6 +191,26 @@ class TierLimitsTest {
     assertThat(download).isCompletedExceptionally();
   }
 
+  /** A fetch that has given up stays attached to the download, and is charged to no one. */
+  @Test
+  void aSlowDownloadKeepsFewOfTheReadsThatAskedForIt() {
+    RemoteCopies remote = new RemoteCopies();
+    RemoteReader reader = reader(remote, indexes(remote));
+    assertThat(limit.begin(1_000_000)).isZero();
+    List<CompletableFuture<String>> reads = new ArrayList<>();
+    for (int i = 0; i < 2_000; i++) {
+      reads.add(
+          reader
+              .fetch(() -> RemoteSegments.NONE, segment(), 0)
+              .handle((done, failure) -> String.valueOf(failure)));
+    }
+
+    reader.close();
+
+    assertThat(reads.stream().filter(read -> read.join().contains("stopping")).count())
+        .isBetween(50L, 100L);
+  }
+
   @Test
   void aSearchByTimeEndsAtItsLimit() {
     RemoteCopies remote = new RemoteCopies();

@@ -2,6 +2,8 @@ package dev.ritsem.service.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.base.limit.EqualHashes;
+import dev.ritsem.base.limit.HeapSize;
+import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -23,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 final class GroupActions {
   /** The offsets of 10,000 partitions. */
   private static final int BODY_BYTES_MAX = 1 << 20;
+
+  /** An offset in a reset's map and in its request, without the name of its topic. */
+  private static final int OFFSET_BYTES = 200;
+
+  private static final int RETRY_S = 1;
 
   private static final String GROUP = "/api/groups/{group}";
 
@@ -74,11 +82,26 @@ final class GroupActions {
         offsets.size() == 1
             ? "1 offset reset"
             : String.format(Locale.ROOT, "%,d offsets reset", offsets.size());
-    return cluster
-        .admin()
-        .alterConsumerGroupOffsets(group, offsets)
+    return alterWhileCharged(group, offsets, cluster)
         .thenApply(
             done -> Outcome.recorded("%s: %s.".formatted(group, text), "group", group, text));
+  }
+
+  /** The offsets take several times the size of their body, and stay through all retries. */
+  private static CompletionStage<?> alterWhileCharged(
+      String group, Map<TopicPartition, OffsetAndMetadata> offsets, UserCluster cluster) {
+    long bytes =
+        offsets.keySet().stream().mapToLong(one -> OFFSET_BYTES + HeapSize.of(one.topic())).sum();
+    SharedBudget<String>.Claim claim =
+        cluster.parts().node().memory().transients().tryPin(cluster.user().account(), bytes);
+    if (claim == null) {
+      throw HttpException.tooManyRequests(
+          "The node has no memory for these offsets at the moment.", RETRY_S);
+    }
+    // As a stage, so that the claim is also released if sending throws.
+    return CompletableFuture.completedFuture(offsets)
+        .thenCompose(all -> cluster.admin().alterConsumerGroupOffsets(group, all))
+        .whenComplete((done, failure) -> claim.release());
   }
 
   private static CompletionStage<Outcome> removeMember(HttpCall call, UserCluster cluster) {

@@ -64,10 +64,19 @@ final class CoordinatorTurns {
   /**
    * @param ifStopped runs instead of the work if the coordinator stops before
    * @param ifDismissed runs instead after {@link #dismiss}; null if the work keeps waiting
+   * @param client waits for the work; null if none does
    */
-  record Work(Runnable action, Runnable ifStopped, @Nullable Runnable ifDismissed) {
+  record Work(
+      Runnable action,
+      Runnable ifStopped,
+      @Nullable Runnable ifDismissed,
+      @Nullable ResponseCallback<?> client) {
     Work(Runnable action, Runnable ifStopped) {
-      this(action, ifStopped, null);
+      this(action, ifStopped, null, null);
+    }
+
+    boolean isAbandoned() {
+      return client != null && client.isAbandoned();
     }
   }
 
@@ -165,6 +174,25 @@ final class CoordinatorTurns {
     line.entities().values().removeIf(EntityWork::isEmpty);
     waitingCount -= dismissals.size();
     dismissals.forEach(Runnable::run);
+  }
+
+  /** Ends the account's requests and responses whose clients have gone, as a stop would. */
+  void dropAbandoned(String account) {
+    Line line = lines.get(account);
+    if (line == null) {
+      return;
+    }
+    List<Work> dropped = new ArrayList<>();
+    // Asks only once, because a client can go at any time.
+    Predicate<Work> drops = work -> work.isAbandoned() && dropped.add(work);
+    for (EntityWork waiting : line.entities().values()) {
+      waiting.responses().removeIf(drops);
+      int before = waiting.others().size();
+      waiting.others().removeIf(drops);
+      waitingCount -= before - waiting.others().size();
+    }
+    line.entities().values().removeIf(EntityWork::isEmpty);
+    dropped.forEach(work -> work.ifStopped().run());
   }
 
   /** Lets all further work of the account in this partition wait, in its order. */

@@ -81,6 +81,11 @@ final class PartitionCoordinator<
   /** Akka refuses delays of centuries; after a shorter one the timer is set again. */
   private static final long TIMER_MS_MAX = Duration.ofDays(1).toMillis();
 
+  /**
+   * How often the work that waits for {@link WritePacing} is checked for clients that have gone.
+   */
+  private static final Duration ABANDONED_CHECK_INTERVAL = Duration.ofMillis(250);
+
   sealed interface Command {}
 
   /**
@@ -196,6 +201,8 @@ final class PartitionCoordinator<
 
   private record PauseEnded(String account) implements Command {}
 
+  private record DropAbandoned() implements Command {}
+
   private record AppendNext() implements Command {}
 
   private record AppendStored(Batch batch) implements Command {}
@@ -205,6 +212,7 @@ final class PartitionCoordinator<
 
   private static final TimeReached TIME_REACHED = new TimeReached();
   private static final AppendNext APPEND_NEXT = new AppendNext();
+  private static final DropAbandoned DROP_ABANDONED = new DropAbandoned();
 
   private final CoordinatorParts<E, Q, M> shared;
   private final PartitionLeadership leadership;
@@ -279,6 +287,7 @@ final class PartitionCoordinator<
         .onMessage(NextTurn.class, this::onNextTurn)
         .onMessage(GivenUp.class, this::onGivenUp)
         .onMessage(PauseEnded.class, this::onPauseEnded)
+        .onMessage(DropAbandoned.class, message -> onDropAbandoned())
         .onMessage(AppendNext.class, message -> onAppendNext())
         .onMessage(AppendStored.class, this::onAppendStored)
         .onMessage(AppendEnded.class, this::onAppendEnded)
@@ -361,7 +370,8 @@ final class PartitionCoordinator<
           new Work(
               () -> handle(message),
               message::undelivered,
-              isBatched ? () -> message.refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) : null);
+              isBatched ? () -> message.refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) : null,
+              reply);
       dropWhenGivenUp(message, work);
       turns.offer(account, entityId, work);
     }
@@ -551,6 +561,7 @@ final class PartitionCoordinator<
       if (pauseMs > 0) {
         if (paced.add(write.account())) {
           turns.dismiss(write.account());
+          dropAbandonedSoon();
         }
         timers.startSingleTimer(new PauseEnded(write.account()), Duration.ofMillis(pauseMs));
       }
@@ -584,6 +595,22 @@ final class PartitionCoordinator<
     paced.remove(ended.account());
     servedInPause.remove(ended.account());
     turns.resumeUnless(this::mustPause);
+    return this;
+  }
+
+  private void dropAbandonedSoon() {
+    if (!paced.isEmpty() && !timers.isTimerActive(DROP_ABANDONED)) {
+      timers.startSingleTimer(DROP_ABANDONED, ABANDONED_CHECK_INTERVAL);
+    }
+  }
+
+  /**
+   * Pauses can follow each other for minutes, and the memory of a closed connection's requests
+   * cannot be taken back. Outside of pauses, such requests are still handled, as in Kafka.
+   */
+  private Behavior<Command> onDropAbandoned() {
+    paced.forEach(turns::dropAbandoned);
+    dropAbandonedSoon();
     return this;
   }
 

@@ -28,6 +28,11 @@ public interface ResponseCallback<R> {
   /** Runs the action, on any thread, once the client has been refused without the coordinator. */
   default void whenGivenUp(Runnable action) {}
 
+  /** Whether the client has gone, and so cannot receive a response. Called on any thread. */
+  default boolean isAbandoned() {
+    return false;
+  }
+
   /**
    * Whether the response is sent right after its commit, and not in a turn of its account. The
    * callbacks of state machines rely on that.
@@ -56,6 +61,11 @@ public interface ResponseCallback<R> {
       }
 
       @Override
+      public boolean isAbandoned() {
+        return original.isAbandoned();
+      }
+
+      @Override
       public void refuse(ErrorCode error, @Nullable String message) {
         original.refuse(error, message);
       }
@@ -74,6 +84,11 @@ public interface ResponseCallback<R> {
       @Override
       public String account() {
         return original.account();
+      }
+
+      @Override
+      public boolean isAbandoned() {
+        return original.isAbandoned();
       }
 
       @Override

@@ -333,7 +333,11 @@ final class StateMachineCore<
       turns.respond(
           answer.reply().account(),
           entityId,
-          new Work(() -> send(answer), () -> answer.fail(ErrorCode.NOT_COORDINATOR)));
+          new Work(
+              () -> send(answer),
+              () -> answer.fail(ErrorCode.NOT_COORDINATOR),
+              null,
+              answer.reply()));
     }
   }
 

@@ -38,10 +38,10 @@ public final class LocalUserCall implements Connection, Reply {
   private final Reply reply;
   private final SharedBudget<String>.Claim claim;
 
-  /** Used only on the event loop, as is {@link #isLost}. */
+  /** Used only on the event loop. */
   private final List<Runnable> closeListeners = new ArrayList<>(0);
 
-  private boolean isLost;
+  private volatile boolean isLost;
 
   public LocalUserCall(
       InProcessConnection node,
@@ -157,6 +157,11 @@ public final class LocalUserCall implements Connection, Reply {
   @Override
   public void forgetOnClose(Runnable listener) {
     closeListeners.remove(listener);
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return isLost;
   }
 
   @Override

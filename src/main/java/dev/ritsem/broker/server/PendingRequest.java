@@ -153,6 +153,11 @@ final class PendingRequest implements Reply, Runnable {
   }
 
   @Override
+  public boolean isAbandoned() {
+    return connection.isClosed();
+  }
+
+  @Override
   public void hold(long bytes) {
     if (connection.eventLoop().inEventLoop()) {
       connection.hold(this, bytes);

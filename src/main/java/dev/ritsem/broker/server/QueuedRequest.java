@@ -135,6 +135,11 @@ public final class QueuedRequest implements Reply {
   }
 
   @Override
+  public boolean isAbandoned() {
+    return client.isAbandoned();
+  }
+
+  @Override
   public void hold(long bytes) {
     client.hold(bytes);
   }

@@ -38,6 +38,14 @@ public interface Reply {
    */
   default void hold(long bytes) {}
 
+  /**
+   * Whether the client has gone, and so cannot receive a response. The request still needs its
+   * reply, and is charged until then. May be called at any time.
+   */
+  default boolean isAbandoned() {
+    return false;
+  }
+
   /** Ends the request without a response: a produce request with acks=0. */
   void sendNothing();
 

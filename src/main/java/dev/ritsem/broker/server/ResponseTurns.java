@@ -173,6 +173,11 @@ public final class ResponseTurns {
     }
 
     @Override
+    public boolean isAbandoned() {
+      return client.isAbandoned();
+    }
+
+    @Override
     public void hold(long bytes) {
       client.hold(bytes);
     }

@@ -111,7 +111,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   /** No more requests are taken; closed once the pending ones are answered. */
   private boolean closing;
 
-  private boolean closed;
+  private volatile boolean closed;
 
   private final long openedNanos;
 
@@ -388,6 +388,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   @Override
   public boolean isLost() {
     evictions.releaseAll();
+    return closed;
+  }
+
+  /** Like {@link #isLost}, for any thread. It may notice an eviction a moment later. */
+  boolean isClosed() {
     return closed;
   }
 

@@ -15,6 +15,16 @@ final class AwaitedReply<R> implements ResponseCallback<R> {
   private static final long ANSWER_MAX_S = 60;
 
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+  private volatile boolean isAbandoned;
+
+  void abandon() {
+    isAbandoned = true;
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return isAbandoned;
+  }
 
   @Override
   public void send(R response) {

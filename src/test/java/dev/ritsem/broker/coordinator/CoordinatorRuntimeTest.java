@@ -749,6 +749,29 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void aPauseKeepsNothingOfAClientThatHasGone() {
+    serveWithCompactionBehind();
+    String longId = entityId("g".repeat((int) WritePacing.BYTES_PER_SECOND / 100));
+    long third = 100 * WritePacing.BURST.toSeconds() / 3;
+    for (int i = 0; i < 3; i++) {
+      tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third).await();
+    }
+    AwaitedReply<Long> written = tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third);
+    Patience.await("the records are stored", () -> partition.logEnd() == 4_000);
+    AwaitedReply<Long> waiting = tellAs("greedy", ENTITY, Action.ADD, 1);
+    AwaitedReply<Long> connected = tellAs("greedy", ENTITY, Action.ADD, 2);
+    assertThat(tellAs("modest", longId, Action.READ, 0).await()).isEqualTo("4000");
+
+    waiting.abandon();
+    assertThat(waiting.await()).isEqualTo("NOT_COORDINATOR");
+    written.abandon();
+    assertThat(written.await()).isEqualTo("NOT_COORDINATOR");
+
+    assertThat(connected.isOpen()).isTrue();
+    assertThat(tellAs("modest", ENTITY, Action.READ, 0).await()).isEqualTo("0");
+  }
+
+  @Test
   void batchedRequestsDoNotWaitForAPauseAndOneIsServedInEach() {
     serveWithCompactionBehind();
     String longId = entityId("g".repeat((int) WritePacing.BYTES_PER_SECOND / 100));

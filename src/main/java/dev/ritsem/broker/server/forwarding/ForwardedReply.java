@@ -88,6 +88,11 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
   }
 
   @Override
+  public boolean isAbandoned() {
+    return envelope.isAbandoned();
+  }
+
+  @Override
   public void hold(long bytes) {
     envelope.hold(bytes);
   }

@@ -54,6 +54,11 @@ public final class CoordinatorReply<R, T>
   }
 
   @Override
+  public boolean isAbandoned() {
+    return client.isAbandoned();
+  }
+
+  @Override
   public void hold(long bytes) {
     client.hold(bytes);
   }

@@ -52,6 +52,11 @@ record BatchedGroupDeletion(
   }
 
   @Override
+  public boolean isAbandoned() {
+    return client.isAbandoned();
+  }
+
+  @Override
   public void hold(long bytes) {
     client.hold(bytes);
   }

@@ -79,6 +79,11 @@ public final class SyncGroupHandler implements RequestHandler<SyncGroupRequestDa
     }
 
     @Override
+    public boolean isAbandoned() {
+      return lazily.isAbandoned();
+    }
+
+    @Override
     public void hold(long bytes) {
       lazily.hold(bytes);
     }

@@ -4,10 +4,13 @@ import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.metrics.PrometheusText;
 import dev.ritsem.broker.server.HeldHandler.Held;
+import dev.ritsem.broker.server.handler.CoordinatorReply;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
@@ -302,6 +305,29 @@ class SocketServerTest {
       assertThat(client.receive(ApiKeys.METADATA, METADATA_VERSION).correlationId()).isEqualTo(1);
       handler.next().reply().send(new MetadataResponseData());
       assertThat(client.receive(ApiKeys.METADATA, METADATA_VERSION).correlationId()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aCoordinatorSeesThatAClientHasGone() throws Exception {
+    HeldHandler<MetadataRequestData> handler = new HeldHandler<>(ApiKeys.METADATA);
+    try (ServerFixture fixture = ServerFixture.serving(Map.of(), handler)) {
+      ResponseCallback<?> reply;
+      try (RawClient client = fixture.connect()) {
+        client.send(ApiKeys.METADATA, METADATA_VERSION, new MetadataRequestData());
+        reply =
+            CoordinatorReply.<MetadataResponseData>to(
+                    handler.next().reply(), result -> result, refusal -> new MetadataResponseData())
+                .paidBy("user")
+                .lazily();
+        assertThat(reply.isAbandoned()).isFalse();
+      }
+      await("the request is abandoned", reply::isAbandoned);
+      assertThat(fixture.server.requestBytes()).isPositive();
+
+      reply.refuse(ErrorCode.NOT_COORDINATOR, null);
+
+      await("its memory is free", () -> fixture.server.requestBytes() == 0);
     }
   }
 

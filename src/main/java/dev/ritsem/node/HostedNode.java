@@ -104,7 +104,8 @@ public final class HostedNode implements AutoCloseable {
         NodeAkkaConfig.inside(
             application,
             loops.executors().size(),
-            settings.get(ReplicationSettings.BACKGROUND_THREADS)));
+            settings.get(ReplicationSettings.BACKGROUND_THREADS),
+            directories.paths().size()));
   }
 
   /**

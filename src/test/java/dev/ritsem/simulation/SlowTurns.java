@@ -209,6 +209,9 @@ final class SlowTurns implements Executor {
                         frame ->
                             frame.getClassName().startsWith("dev.ritsem.base.")
                                 || frame.getClassName().startsWith("dev.ritsem.broker."))
+                    // A directory's share of the pool only passes tasks on.
+                    .dropWhile(
+                        frame -> Set.of("DirectoryThreads", "Limiter").contains(classOf(frame)))
                     .limit(8)
                     .toList());
   }

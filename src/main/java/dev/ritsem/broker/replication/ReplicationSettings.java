@@ -16,7 +16,8 @@ public final class ReplicationSettings {
           .atLeast(1)
           .documentation(
               "Number of threads for disk operations that block: flushes, retention, recovery."
-                  + " As many more read old records for clients.")
+                  + " As many more read old records for clients. With several log directories, each"
+                  + " may use this many, and the node has three times as many.")
           .build();
 
   public static final Setting<Long> LAG_TIME_MAX_MS =

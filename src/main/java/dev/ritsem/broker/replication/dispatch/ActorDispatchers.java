@@ -35,6 +35,12 @@ public final class ActorDispatchers {
   /** A loop is given back at once when its last actor stops: borrowing it again costs nothing. */
   private static final String SHUTDOWN_TIMEOUT = "10 ms";
 
+  /**
+   * With several log directories, {@link #BLOCKING_IO} has so many times the threads that one may
+   * take: for a hung directory, for the node's other work that may hang on it, and for the rest.
+   */
+  private static final int DIRECTORY_SHARES = 3;
+
   private ActorDispatchers() {}
 
   /**
@@ -44,11 +50,16 @@ public final class ActorDispatchers {
    * @param blockingIoThreads the size of each pool that waits for disks, at least 1
    */
   public static Config config(int eventLoops, int blockingIoThreads) {
+    return config(eventLoops, blockingIoThreads, /* logDirectories= */ 1);
+  }
+
+  /** The same for a node that may have several log directories. */
+  public static Config config(int eventLoops, int blockingIoThreads, int logDirectories) {
     Map<String, Object> values = new HashMap<>();
     for (int i = 0; i < eventLoops; i++) {
       putLoop(values, EVENT_LOOP_PREFIX + i, i);
     }
-    putPool(values, BLOCKING_IO, blockingIoThreads);
+    putPool(values, BLOCKING_IO, blockingIoThreads * (logDirectories > 1 ? DIRECTORY_SHARES : 1));
     putPool(values, BLOCKING_READS, blockingIoThreads);
     return ConfigFactory.parseMap(values, "dispatchers of this node");
   }

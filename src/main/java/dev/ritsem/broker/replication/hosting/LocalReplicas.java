@@ -30,6 +30,7 @@ import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.healing.RequestedVerifications;
 import dev.ritsem.broker.replication.journal.LocalJournalSetup;
+import dev.ritsem.broker.replication.replica.DirectoryThreads;
 import dev.ritsem.broker.replication.replica.IsrProposals;
 import dev.ritsem.broker.replication.replica.IsrWatch;
 import dev.ritsem.broker.replication.replica.ReplicaEntity;
@@ -233,20 +234,29 @@ public final class LocalReplicas implements Replicas {
         listener);
   }
 
+  private static ReplicaDirectory home(LogDirectory directory, Parts parts, Executor blockingIo) {
+    Settings settings = parts.settings().get();
+    List<LogDirectory> others =
+        parts.directories().stream().filter(one -> one != directory).toList();
+    boolean othersOffline = !parts.offlineDirectories().isEmpty();
+    DirectoryThreads threads =
+        others.isEmpty() && !othersOffline
+            ? DirectoryThreads.ALL
+            : new DirectoryThreads(settings.get(ReplicationSettings.BACKGROUND_THREADS));
+    return new ReplicaDirectory(
+        directory,
+        parts.disk(),
+        parts.clock(),
+        threads,
+        FairExecutor.inOrder(
+            threads.of(blockingIo), settings.get(LogSettings.RECOVERY_THREADS_PER_DATA_DIR)),
+        others,
+        othersOffline);
+  }
+
   private static LogDirectoryPlacement placement(Parts parts, Executor blockingIo) {
-    int openersMax = parts.settings().get().get(LogSettings.RECOVERY_THREADS_PER_DATA_DIR);
     List<ReplicaDirectory> homes =
-        parts.directories().stream()
-            .map(
-                directory ->
-                    new ReplicaDirectory(
-                        directory,
-                        parts.disk(),
-                        parts.clock(),
-                        FairExecutor.inOrder(blockingIo, openersMax),
-                        parts.directories().stream().filter(one -> one != directory).toList(),
-                        !parts.offlineDirectories().isEmpty()))
-            .toList();
+        parts.directories().stream().map(directory -> home(directory, parts, blockingIo)).toList();
     return new LogDirectoryPlacement(
         parts.self(), homes, path -> LogSettings.isCordoned(parts.settings().get(), path));
   }

@@ -28,6 +28,7 @@ import dev.ritsem.broker.log.manifest.StoredTopicId.Checksum;
 import dev.ritsem.broker.log.recovery.PartitionFiles;
 import dev.ritsem.broker.log.repair.LogRepair;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
+import dev.ritsem.broker.replication.replica.DirectoryThreads;
 import dev.ritsem.broker.replication.replica.FlushRounds;
 import dev.ritsem.broker.replication.replica.LogHome;
 import dev.ritsem.broker.replication.replica.ReplayThreads;
@@ -72,6 +73,7 @@ final class ReplicaDirectory implements LogHome {
   private final PrefixExecutor openings;
   private final PrefixExecutor reads;
 
+  private final DirectoryThreads threads;
   private final FlushRounds flushes = new FlushRounds();
   private final ReplayThreads replays = new ReplayThreads();
   private final DiskReserve reserve = new DiskReserve();
@@ -126,6 +128,7 @@ final class ReplicaDirectory implements LogHome {
       LogDirectory directory,
       Disk disk,
       Clock clock,
+      DirectoryThreads threads,
       FairExecutor openers,
       List<LogDirectory> others,
       boolean othersOffline) {
@@ -136,6 +139,7 @@ final class ReplicaDirectory implements LogHome {
     this.disk = disk;
     this.clock = clock;
     this.deletions = new BoundedLog(LoggerFactory.getLogger("Retention"), clock);
+    this.threads = threads;
     this.openers = openers;
     this.openings = new PrefixExecutor(openers.of("openings"));
     this.reads = new PrefixExecutor(openers.of("reads"));
@@ -667,6 +671,11 @@ final class ReplicaDirectory implements LogHome {
   @Override
   public DiskReserve reserve() {
     return reserve;
+  }
+
+  @Override
+  public DirectoryThreads threads() {
+    return threads;
   }
 
   @Override

@@ -33,6 +33,9 @@ public interface LogHome {
   /** Runs reads that may wait for the disk, a few at a time. Topic prefixes take turns. */
   Executor reads(String topic);
 
+  /** Limits all blocking tasks of the directory's logs together. */
+  DirectoryThreads threads();
+
   /** Runs the flushes for which appends wait, and those of closed segments. */
   FlushRounds flushes();
 

@@ -63,7 +63,7 @@ final class LogTasks {
     this.home = partition.home();
     this.metrics = partition.metrics();
     this.clock = clock;
-    this.blockingIo = blockingIo;
+    this.blockingIo = home.threads().of(blockingIo);
     this.owner = owner;
   }
 

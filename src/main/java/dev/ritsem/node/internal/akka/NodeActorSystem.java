@@ -12,6 +12,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.akkainternal.RemotingInternals;
 import dev.ritsem.broker.liveness.membership.MembershipTimings;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.metadata.quorum.QuorumRemoting;
 import dev.ritsem.broker.metadata.quorum.QuorumSetup;
@@ -107,7 +108,8 @@ public final class NodeActorSystem {
             own,
             cluster == null,
             loops.executors().size(),
-            parts.settings().get(ReplicationSettings.BACKGROUND_THREADS));
+            parts.settings().get(ReplicationSettings.BACKGROUND_THREADS),
+            LogSettings.directories(parts.settings()).size());
     ActorSystemSetup setup = setup(parts, loops, firstDirectory, config, cluster);
     try {
       ActorSystem<Void> system =

@@ -18,7 +18,8 @@ public final class NodeAkkaConfig {
    * @param overrides has precedence over everything
    * @param alone whether no messages go to other nodes
    */
-  static Config of(Config overrides, boolean alone, int eventLoops, int blockingIoThreads) {
+  static Config of(
+      Config overrides, boolean alone, int eventLoops, int blockingIoThreads, int logDirectories) {
     return overrides
         .withFallback(SerializersInUse.of(AkkaDefaults.reference(), alone))
         .withFallback(
@@ -50,7 +51,7 @@ public final class NodeAkkaConfig {
                   }
                 }
                 """))
-        .withFallback(ActorDispatchers.config(eventLoops, blockingIoThreads))
+        .withFallback(ActorDispatchers.config(eventLoops, blockingIoThreads, logDirectories))
         .withFallback(ActorDispatchers.aside(BrokerSession.DISPATCHER))
         .withFallback(MetadataSerializer.config())
         .withFallback(ReplicaEventSerializer.config())
@@ -63,11 +64,12 @@ public final class NodeAkkaConfig {
    *
    * @param application complete, with Akka's defaults
    */
-  public static Config inside(Config application, int eventLoops, int blockingIoThreads) {
+  public static Config inside(
+      Config application, int eventLoops, int blockingIoThreads, int logDirectories) {
     return ConfigFactory.parseString(
             "akka.coordinated-shutdown.phases.service-unbind.timeout = 120 s")
         .withFallback(application)
-        .withFallback(ActorDispatchers.config(eventLoops, blockingIoThreads))
+        .withFallback(ActorDispatchers.config(eventLoops, blockingIoThreads, logDirectories))
         .withFallback(ActorDispatchers.aside(BrokerSession.DISPATCHER))
         .withFallback(MetadataSerializer.config())
         .withFallback(ReplicaEventSerializer.config())

@@ -35,6 +35,14 @@ class ActorDispatchersTest {
       TestActors.with(IMPATIENT.withFallback(ActorDispatchers.config(2, 1)), loops.setup());
 
   @Test
+  void thePoolOfSeveralLogDirectoriesIsLargerThanTheShareOfOne() {
+    String size = ActorDispatchers.BLOCKING_IO + ".thread-pool-executor.fixed-pool-size";
+
+    assertThat(ActorDispatchers.config(1, 10, 1).getInt(size)).isEqualTo(10);
+    assertThat(ActorDispatchers.config(1, 10, 2).getInt(size)).isEqualTo(30);
+  }
+
+  @Test
   void anActorRunsOnTheLoopThatItsDispatcherNames() {
     TestProbe<String> threads = actors.probe(String.class);
     for (int loop = 0; loop < 2; loop++) {

@@ -9,6 +9,7 @@ import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.directory.TestLogDirectories;
 import dev.ritsem.broker.replication.hosting.DirectoryProbes.Fault;
+import dev.ritsem.broker.replication.replica.DirectoryThreads;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import java.nio.file.Path;
@@ -63,6 +64,12 @@ class DirectoryProbesTest {
                 clock)
             .get(0);
     return new ReplicaDirectory(
-        opened, disk, clock, FairExecutor.inOrder(Runnable::run), List.of(), false);
+        opened,
+        disk,
+        clock,
+        DirectoryThreads.ALL,
+        FairExecutor.inOrder(Runnable::run),
+        List.of(),
+        false);
   }
 }

@@ -31,6 +31,7 @@ import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.replica.DirectoryThreads;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaHandles;
 import dev.ritsem.broker.replication.replica.ReplicaState;
@@ -100,6 +101,7 @@ class ReplicaDirectoryTest {
             directory(disk, "/data"),
             disk,
             clock,
+            DirectoryThreads.ALL,
             FairExecutor.inOrder(tasks::add),
             List.of(),
             false);
@@ -121,6 +123,7 @@ class ReplicaDirectoryTest {
             directory(disk, "/data"),
             disk,
             clock,
+            DirectoryThreads.ALL,
             FairExecutor.inOrder(tasks::add),
             List.of(),
             false);
@@ -310,6 +313,7 @@ class ReplicaDirectoryTest {
             directory(disk, "/other"),
             full.disk(),
             clock,
+            DirectoryThreads.ALL,
             FairExecutor.inOrder(Runnable::run),
             List.of(),
             false);
@@ -528,6 +532,7 @@ class ReplicaDirectoryTest {
             directory(disk, "/data"),
             disk,
             clock,
+            DirectoryThreads.ALL,
             FairExecutor.inOrder(Runnable::run),
             List.of(),
             true);
@@ -547,6 +552,7 @@ class ReplicaDirectoryTest {
             opened.get(0),
             disk,
             clock,
+            DirectoryThreads.ALL,
             FairExecutor.inOrder(Runnable::run),
             opened.subList(1, 2),
             false);
@@ -645,7 +651,13 @@ class ReplicaDirectoryTest {
     disk.createDirectories(Path.of("/data/ritsem-decisions"));
     open(
             new ReplicaDirectory(
-                directory, disk, clock, FairExecutor.inOrder(Runnable::run), List.of(), false),
+                directory,
+                disk,
+                clock,
+                DirectoryThreads.ALL,
+                FairExecutor.inOrder(Runnable::run),
+                List.of(),
+                false),
             OLD)
         .appendAsLeader(Batches.of("first"), 0);
     disk.killProcess();
@@ -739,7 +751,13 @@ class ReplicaDirectoryTest {
     disk.createDirectories(Path.of("/data/ritsem-decisions"));
     ReplicaDirectory home =
         new ReplicaDirectory(
-            directory, disk, clock, FairExecutor.inOrder(Runnable::run), List.of(), false);
+            directory,
+            disk,
+            clock,
+            DirectoryThreads.ALL,
+            FairExecutor.inOrder(Runnable::run),
+            List.of(),
+            false);
     Log log = open(home, topicId);
     log.appendAsLeader(Batches.of("old"), 0);
     log.close();
@@ -776,7 +794,13 @@ class ReplicaDirectoryTest {
 
   private ReplicaDirectory home(SimulatedDisk disk, String path) {
     return new ReplicaDirectory(
-        directory(disk, path), disk, clock, FairExecutor.inOrder(Runnable::run), List.of(), false);
+        directory(disk, path),
+        disk,
+        clock,
+        DirectoryThreads.ALL,
+        FairExecutor.inOrder(Runnable::run),
+        List.of(),
+        false);
   }
 
   private LogDirectory directory(SimulatedDisk disk, String path) {

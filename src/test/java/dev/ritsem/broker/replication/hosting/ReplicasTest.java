@@ -6,6 +6,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.NioDisk;
@@ -23,6 +24,7 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionRead;
+import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
@@ -44,6 +46,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -278,6 +281,44 @@ class ReplicasTest {
       }
       assertThat(logDirs).allSatisfy(dir -> assertThat(partitionDirectories(dir)).hasSize(5));
     }
+  }
+
+  @Test
+  void aHungLogDirectoryLeavesThreadsToTheOthers() {
+    List<Path> logDirs = List.of(home.resolve("disk-1"), home.resolve("disk-2"));
+    ManualClock clock = new ManualClock(1_700_000_000_000L);
+    FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
+    // The pool of this node has four threads.
+    Settings settings =
+        Settings.of(
+            ReplicationSettings.all(),
+            Map.of(
+                ReplicationSettings.BACKGROUND_THREADS.name(), new Settings.Given("2", "a test")));
+    ClusterImage image = FORMATTED.apply(topicCreated(FIRST_ID, 40));
+    CompletableFuture<Void> recovered = new CompletableFuture<>();
+    try (ReplicationTestNode node =
+        ReplicationTestNode.withSettings(settings, image, faulty.disk(), home, logDirs, clock)) {
+      node.awaitReady();
+      node.openAll();
+      faulty.beforeEach(
+          path -> {
+            if (path.contains("disk-1")) {
+              recovered.join();
+            }
+          });
+      try {
+        node.publish(new TopicDeleted(FIRST_ID));
+        Patience.await("the logs of the healthy disk are deleted", () -> !hasTopic(logDirs.get(1)));
+        assertThat(hasTopic(logDirs.get(0))).isTrue();
+      } finally {
+        recovered.complete(null);
+      }
+      Patience.await("the other logs are deleted", () -> !hasTopic(logDirs.get(0)));
+    }
+  }
+
+  private static boolean hasTopic(Path logDir) {
+    return IntStream.range(0, 40).anyMatch(i -> Files.exists(logDir.resolve("topic-" + i)));
   }
 
   @Test

@@ -7,6 +7,6 @@ public final class FlushTurns {
   private FlushTurns() {}
 
   public static Executor of(LogHome home, String topic, Executor blockingIo) {
-    return home.flushes().inTurn(topic, blockingIo);
+    return home.flushes().inTurn(topic, home.threads().of(blockingIo));
   }
 }

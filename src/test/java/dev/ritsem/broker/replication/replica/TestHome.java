@@ -24,6 +24,11 @@ public record TestHome(
   }
 
   @Override
+  public DirectoryThreads threads() {
+    return DirectoryThreads.ALL;
+  }
+
+  @Override
   public CompletionStage<Log> open(ReplicaHandle partition, ReplicaState decided) {
     if (log == null) {
       throw new IllegalStateException("nothing is opened in this test");

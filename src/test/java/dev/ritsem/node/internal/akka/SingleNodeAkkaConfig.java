@@ -8,7 +8,12 @@ public final class SingleNodeAkkaConfig {
 
   /** The complete configuration, with Akka's defaults. */
   public static Config of(Config overrides, int eventLoops) {
-    return NodeAkkaConfig.of(overrides, /* alone= */ true, eventLoops, /* blockingIoThreads= */ 1)
+    return NodeAkkaConfig.of(
+            overrides,
+            /* alone= */ true,
+            eventLoops,
+            /* blockingIoThreads= */ 1,
+            /* logDirectories= */ 1)
         .withFallback(AkkaDefaults.reference())
         .resolve();
   }

@@ -13,6 +13,7 @@ import dev.ritsem.broker.log.directory.LogDirectoryException;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.NioDisk;
+import dev.ritsem.broker.log.manifest.ManifestMark;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.node.internal.SystemResources;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories that were given to Apache Kafka keep what Kafka needs, whatever is called then. */
 @Tag("pre-merge")
@@ -129,6 +131,35 @@ class KafkaReleaseTest {
         .isDirectoryContaining("glob:**/00000000000000000020.takeover")
         .isDirectoryNotContaining("regex:.*(?<!00020)[.]takeover");
     assertThat(endWithoutCheckpoints(partition, after)).isEqualTo(21);
+  }
+
+  /** The release removes the only other file with the topic id. */
+  @ParameterizedTest
+  @ValueSource(strings = {"missing", "empty", "checksum", "id", "other topic"})
+  void aReleaseRepairsADamagedTopicId(String damage) throws Exception {
+    KafkaData.STOPPED.unpackTo(data);
+    approve();
+    start().close();
+    Path partition = Files.createDirectory(data.resolve("a/prices-0"));
+    writeSegments(partition, 0, 1);
+    assertThat(endWithoutCheckpoints(partition, "compact")).isEqualTo(2);
+    Files.createFile(partition.resolve("1-0-" + PRICES.topicId() + ManifestMark.SUFFIX));
+    Path topicId = partition.resolve(LogFileNames.PARTITION_METADATA);
+    String start = "version: 0\ntopic_id: ";
+    switch (damage) {
+      case "missing" -> Files.delete(topicId);
+      case "empty" -> Files.writeString(topicId, "");
+      case "checksum" -> Files.writeString(topicId, start + PRICES.topicId() + "\nchecksum: 1\n");
+      case "id" -> Files.writeString(topicId, start + new TopicId(1, 3));
+      default -> Files.writeString(topicId, start + new TopicId(-1, -1));
+    }
+
+    release();
+    String released = Files.exists(topicId) ? Files.readString(topicId) : "";
+    writeSegments(partition, 10, 20);
+
+    assertThat(endWithoutCheckpoints(partition, "compact")).isEqualTo(21);
+    assertThat(released).isEqualTo(start + PRICES.topicId());
   }
 
   private static void writeSegments(Path partition, long... baseOffsets) throws IOException {

@@ -60,12 +60,16 @@ public final class PartitionMetadataFile {
 
   /**
    * Cuts the checksum off the file of a log that Apache Kafka gets, so that the next takeover knows
-   * the log as Kafka's. Waits for the disk.
+   * the log as Kafka's. A damaged file gets the id of the {@link ManifestMark}, which must still be
+   * there. Waits for the disk.
    */
   public static void release(Disk disk, Path directory) throws IOException {
     Optional<StoredTopicId> found = read(disk, directory);
-    if (found.isPresent()) {
-      Path file = directory.resolve(LogFileNames.PARTITION_METADATA);
+    Optional<TopicId> marked = ManifestMark.topicIn(disk, directory);
+    Path file = directory.resolve(LogFileNames.PARTITION_METADATA);
+    if (marked.isPresent() && !marked.equals(found.map(StoredTopicId::id))) {
+      AtomicFile.replaceDurably(disk, file, kafkasContent(marked.get().toString()));
+    } else if (found.isPresent()) {
       if (!found.get().isKafkas()) {
         overwrite(disk, file, kafkasContent(found.get().id().toString()));
       }

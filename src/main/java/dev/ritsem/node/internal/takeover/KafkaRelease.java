@@ -229,9 +229,9 @@ public final class KafkaRelease {
     for (Path directory : usable) {
       for (Disk.Entry entry : disk.list(directory)) {
         if (entry.directory() && PARTITION.matcher(entry.name()).matches()) {
-          ManifestMark.removeFrom(disk, entry.path());
           TakeoverMark.release(disk, entry.path());
           PartitionMetadataFile.release(disk, entry.path());
+          ManifestMark.removeFrom(disk, entry.path());
         }
       }
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The mark excuses the gaps of Kafka's compaction, and no loss that a recovery can notice. */
@@ -84,6 +85,20 @@ class TakeoverMarkTest extends LogFixture {
 
       assertThat(log.view().logEndOffset()).as("killed after %d changes", changes).isEqualTo(11);
     }
+  }
+
+  /** A power loss can leave the same files in a log that Kafka has never compacted. */
+  @ParameterizedTest
+  @CsvSource({"20,21", "0,1"})
+  void onlyTheRecoveryPointExcusesGapsFromAnEarlierPolicy(long recoveryPoint, long endOffset)
+      throws IOException {
+    writeAsKafka(0, 10, 20);
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("delete"));
+
+    log = open(new OpenState(false, recoveryPoint, 0, 0));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(endOffset);
+    assertThat(log.integrity().damage()).isEmpty();
   }
 
   /** Appends to the active segment and the next, and loses what the first one has got. */

@@ -79,6 +79,9 @@ public final class LogLoader {
   /** The offset of the {@link TakeoverMark} before the recovery; 0 without one. */
   private long takeoverOffset;
 
+  /** See {@link TakeoverMark#readKept}. */
+  private long keptGapsEnd;
+
   private long logEndOffset;
   private boolean hasDoubtfulEnd;
   private boolean lacksJournal;
@@ -147,7 +150,7 @@ public final class LogLoader {
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
     }
     long activeBaseOffset = segments.get(segments.size() - 1).baseOffset();
-    if (takeoverOffset > activeBaseOffset) {
+    if (Math.max(takeoverOffset, keptGapsEnd) > activeBaseOffset) {
       TakeoverMark.lowerTo(disk, directory, activeBaseOffset);
     }
     if (setAside.ofRecovery() != null) {
@@ -341,6 +344,7 @@ public final class LogLoader {
         !found.isEmpty() && config.compacts() && isKafkas()
             ? TakeoverMark.ensure(disk, directory, files)
             : TakeoverMark.read(files);
+    keptGapsEnd = TakeoverMark.readKept(files);
   }
 
   private ManifestCheck.Expected expected(PartitionFiles files, List<Segment> found)
@@ -466,6 +470,7 @@ public final class LogLoader {
   }
 
   private void recoverSegments(int from, long checksumsFrom) throws IOException {
+    boolean hasUnknownPolicy = from + 1 < segments.size() && isUnmarkedTakeover();
     for (int i = from; i < segments.size(); i++) {
       Segment segment = segments.get(i);
       long endOffset =
@@ -477,25 +482,38 @@ public final class LogLoader {
       boolean hasGaps = segment.mayHaveGaps() && mayHaveGaps();
       boolean endsLog =
           segments.subList(i + 1, segments.size()).stream().allMatch(one -> one.sizeInBytes() == 0);
+      boolean isGapDoubtful =
+          hasUnknownPolicy && i + 1 < segments.size() && endOffset > state.flushedOffset();
       boolean mayEndWithGap = endOffset <= takeoverOffset;
+      if (isGapDoubtful && segment.fileBytes() == 0) {
+        keepGapBefore(endOffset);
+      } else {
+        mayEndWithGap |= isGapDoubtful;
+      }
       SegmentRecovery recovery =
           new SegmentRecovery(
               segment,
               config,
               state,
               knownEpochs(),
-              new SegmentRecovery.Place(endOffset, hasGaps, endsLog, mayEndWithGap));
+              new SegmentRecovery.Place(
+                  endOffset, hasGaps, endsLog, mayEndWithGap, endOffset <= keptGapsEnd));
       logEndOffset = recovery.run(wasDamaged ? 0 : checksumsFrom);
       hasDoubtfulEnd |= recovery.hasDoubtfulEnd();
       boolean endsEarly = i + 1 < segments.size() && logEndOffset != endOffset;
-      if (endsEarly && mayEndWithGap && segment.fileBytes() <= segment.sizeInBytes()) {
+      boolean endsWithGap =
+          endsEarly && mayEndWithGap && segment.fileBytes() <= segment.sizeInBytes();
+      if (endsWithGap && isGapDoubtful) {
+        // As part of this segment, the damage would spread to the batches beside its other gaps.
+        addEmptySegment(i + 1);
+      } else if (endsWithGap) {
         LOG.warn(
             "{}: no segment has offsets {} to {}; accepting this as a gap of Apache Kafka's"
                 + " compaction, as Kafka does",
             directory,
             logEndOffset,
             endOffset - 1);
-      } else if (endsEarly && endOffset > state.keptOffset()) {
+      } else if (endsEarly && endOffset > Math.max(state.keptOffset(), keptGapsEnd)) {
         endLogWith(i, mayEndWithGap);
       } else {
         setAside.addTail(segment, logEndOffset);
@@ -505,6 +523,32 @@ public final class LogLoader {
       // Appends would land among the bytes that the repair replaces.
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
     }
+  }
+
+  /**
+   * Whether this is the first start on a log of Kafka that is not compacted now. A gap between its
+   * segments can come from an earlier policy or from a power loss, so it counts as damage.
+   */
+  private boolean isUnmarkedTakeover() throws IOException {
+    return takeoverOffset == 0
+        && !config.compacts()
+        && state.manifest().epochs().isEmpty()
+        && isKafkas();
+  }
+
+  private void keepGapBefore(long baseOffset) throws IOException {
+    if (baseOffset > keptGapsEnd) {
+      TakeoverMark.keep(disk, directory, keptGapsEnd, baseOffset);
+      keptGapsEnd = baseOffset;
+    }
+  }
+
+  /** Stands for the offsets from the recovered end up to the next segment. */
+  private void addEmptySegment(int index) throws IOException {
+    disk.open(LogFileNames.file(directory, logEndOffset, LogFileNames.LOG)).close();
+    Segment empty = Segment.existing(disk, directory, logEndOffset, 0, false);
+    empty.setCreatedMs(nowMs);
+    segments.add(index, empty);
   }
 
   /**

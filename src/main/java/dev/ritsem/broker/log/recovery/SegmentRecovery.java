@@ -34,6 +34,7 @@ final class SegmentRecovery {
   private final boolean compacted;
   private final boolean endsLog;
   private final boolean mayEndWithGap;
+  private final long keptOffset;
   private boolean hasDoubtfulEnd;
 
   /**
@@ -43,8 +44,10 @@ final class SegmentRecovery {
    * @param compacted whether gaps between the offsets of batches are usual
    * @param endsLog whether all later segments are empty
    * @param mayEndWithGap whether Apache Kafka's compaction may have removed its last batches
+   * @param isKept whether the log must go on behind it, whatever the checkpoints say
    */
-  record Place(long endOffset, boolean compacted, boolean endsLog, boolean mayEndWithGap) {}
+  record Place(
+      long endOffset, boolean compacted, boolean endsLog, boolean mayEndWithGap, boolean isKept) {}
 
   SegmentRecovery(
       Segment segment, LogConfig config, OpenState state, KnownEpochs epochs, Place place) {
@@ -56,6 +59,7 @@ final class SegmentRecovery {
     this.compacted = place.compacted();
     this.endsLog = place.endsLog();
     this.mayEndWithGap = place.mayEndWithGap();
+    this.keptOffset = Math.max(state.keptOffset(), place.isKept() ? endOffset : 0);
   }
 
   /**
@@ -69,9 +73,7 @@ final class SegmentRecovery {
     boolean wasDamaged = !segment.health().damage().isEmpty();
     int bytes = wasDamaged ? segment.sizeInBytes() : segment.fileBytes();
     End end = index(bytes, (batches, offset) -> isExpected(batches, offset, checksumsFrom));
-    if (wasDamaged
-        || end.position() < bytes
-        || end.offset() < Math.min(endOffset, state.keptOffset())) {
+    if (wasDamaged || end.position() < bytes || end.offset() < Math.min(endOffset, keptOffset)) {
       end = index(keepDamage(bytes), (batches, offset) -> true);
     }
     segment.setSizeInBytes(end.position());
@@ -106,7 +108,7 @@ final class SegmentRecovery {
     return new SegmentBounds(
         bytes,
         endOffset,
-        Math.min(endOffset, state.keptOffset()),
+        Math.min(endOffset, keptOffset),
         epochs,
         compacted,
         config.batchBytesMax(),
@@ -167,7 +169,7 @@ final class SegmentRecovery {
   private boolean stays(Damage damage, DamageMap map, DiskFile file) throws IOException {
     OffsetRange offsets = damage.offsets();
     return offsets.size() > 0
-        && (offsets.to() <= state.keptOffset()
+        && (offsets.to() <= keptOffset
             || map.mayHideKeptBatch(damage)
             || (offsets.to() != SegmentBounds.OPEN_END
                 && !InterruptedWrite.explains(damage, file)));
@@ -188,6 +190,6 @@ final class SegmentRecovery {
     return !mayEndWithGap
         && nextOffset < endOffset
         && endOffset > state.flushedOffset()
-        && endOffset <= state.keptOffset();
+        && endOffset <= keptOffset;
   }
 }

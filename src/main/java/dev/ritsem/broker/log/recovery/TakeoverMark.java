@@ -5,6 +5,7 @@ import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.Removal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The empty file {@code OFFSET.takeover}, which names the last segment that Apache Kafka wrote in a
@@ -12,9 +13,14 @@ import java.nio.file.Path;
  * does. So a gap between two segments that no manifest explains is a loss unless it lies below the
  * mark. The mark of an open log never lies beyond the active segment, so it covers no segment that
  * Ritsem begins.
+ *
+ * <p>If the topic is not compacted at the takeover, a gap can come from an earlier policy or from a
+ * power loss. {@code OFFSET.kept} then names the segment behind the last such gap. It excuses
+ * nothing: a recovery keeps the segments up to it, and what they lack is damage.
  */
 public final class TakeoverMark {
   private static final String SUFFIX = ".takeover";
+  private static final String KEPT_SUFFIX = ".kept";
 
   /** Beyond every base offset, and below the open end of the last segment. */
   private static final long ALL_SEGMENTS = Long.MAX_VALUE - 1;
@@ -23,10 +29,32 @@ public final class TakeoverMark {
 
   /** The offset below which Kafka may have left gaps between segments; 0 without a mark. */
   static long read(PartitionFiles files) {
-    return files.namesEndingIn(SUFFIX).stream()
-        .mapToLong(name -> LogFileNames.offset(name, SUFFIX).orElse(0))
+    return highest(files, SUFFIX);
+  }
+
+  /** The offset below which no gap ends the log; 0 without a mark. */
+  static long readKept(PartitionFiles files) {
+    return highest(files, KEPT_SUFFIX);
+  }
+
+  private static long highest(PartitionFiles files, String suffix) {
+    return files.namesEndingIn(suffix).stream()
+        .mapToLong(name -> LogFileNames.offset(name, suffix).orElse(0))
         .max()
         .orElse(0);
+  }
+
+  /**
+   * Marks the segment behind a gap as kept, and waits for the disk.
+   *
+   * @param previous the offset of the existing mark; 0 without one
+   */
+  static void keep(Disk disk, Path directory, long previous, long baseOffset) throws IOException {
+    disk.open(LogFileNames.file(directory, baseOffset, KEPT_SUFFIX)).close();
+    disk.forceDirectory(directory);
+    if (previous > 0) {
+      Removal.delete(disk, LogFileNames.file(directory, previous, KEPT_SUFFIX));
+    }
   }
 
   /**
@@ -45,7 +73,8 @@ public final class TakeoverMark {
 
   /**
    * Extends an existing mark to all segments of a log that Kafka gets back. The next start lowers
-   * it to the active segment. Waits for the disk if there is a mark.
+   * it to the active segment, and finds the gaps to keep again. Waits for the disk if there is a
+   * mark.
    */
   public static void release(Disk disk, Path directory) throws IOException {
     Path extended = LogFileNames.file(directory, ALL_SEGMENTS, SUFFIX);
@@ -54,6 +83,9 @@ public final class TakeoverMark {
         if (!file.path().equals(extended)) {
           Removal.rename(disk, file.path(), extended);
         }
+        disk.forceDirectory(directory);
+      } else if (LogFileNames.offset(file.name(), KEPT_SUFFIX).isPresent()) {
+        Removal.delete(disk, file.path());
         disk.forceDirectory(directory);
       }
     }
@@ -65,9 +97,11 @@ public final class TakeoverMark {
    */
   public static void lowerTo(Disk disk, Path directory, long baseOffset) throws IOException {
     for (Disk.Entry file : disk.list(directory)) {
-      if (LogFileNames.offset(file.name(), SUFFIX).orElse(0) > baseOffset) {
-        Removal.rename(disk, file.path(), LogFileNames.file(directory, baseOffset, SUFFIX));
-        disk.forceDirectory(directory);
+      for (String suffix : List.of(SUFFIX, KEPT_SUFFIX)) {
+        if (LogFileNames.offset(file.name(), suffix).orElse(0) > baseOffset) {
+          Removal.rename(disk, file.path(), LogFileNames.file(directory, baseOffset, suffix));
+          disk.forceDirectory(directory);
+        }
       }
     }
   }

@@ -2,11 +2,17 @@ package dev.ritsem.broker.log.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.OffsetRange;
+import dev.ritsem.broker.log.CommittedLogReader;
 import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.TestBatches;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.repair.DamageDiscard;
+import dev.ritsem.broker.log.repair.LogRepair;
+import dev.ritsem.broker.log.repair.SegmentPatch;
+import dev.ritsem.wire.record.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +23,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The mark excuses the gaps of Kafka's compaction, and no loss that a recovery can notice. */
@@ -87,18 +92,99 @@ class TakeoverMarkTest extends LogFixture {
     }
   }
 
+  @Test
+  void theRecoveryPointExcusesGapsFromAnEarlierPolicy() {
+    writeAsKafka(0, 10, 20);
+    stopCompacting();
+
+    log = open(new OpenState(false, 20, 0, 0));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(21);
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
   /** A power loss can leave the same files in a log that Kafka has never compacted. */
   @ParameterizedTest
-  @CsvSource({"20,21", "0,1"})
-  void onlyTheRecoveryPointExcusesGapsFromAnEarlierPolicy(long recoveryPoint, long endOffset)
-      throws IOException {
+  @ValueSource(longs = {0, 10, 21})
+  void otherGapsFromAnEarlierPolicyAreDamageUntilTheLossIsAccepted(long highWatermark) {
     writeAsKafka(0, 10, 20);
-    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("delete"));
+    stopCompacting();
+    OpenState checkpoints = new OpenState(false, 0, 0, highWatermark);
 
-    log = open(new OpenState(false, recoveryPoint, 0, 0));
+    for (int start = 0; start < 3; start++) {
+      log = open(start < 2 ? checkpoints : checkpoints.with(log.integrity().manifest(), 0));
+      assertThat(log.view().logEndOffset()).isEqualTo(21);
+      assertThat(log.integrity().damage())
+          .containsExactly(new OffsetRange(1, 10), new OffsetRange(11, 20));
+      disk.killProcess();
+    }
+    log = open(checkpoints);
+    apply(new DamageDiscard(log).of(SegmentPatch.forDamageOf(log)));
 
-    assertThat(log.view().logEndOffset()).isEqualTo(endOffset);
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(new CommittedLogReader(log.view()).read(1_000).committed)
+        .extracting(LogRecord::offset)
+        .containsExactly(0L, 10L, 20L);
+  }
+
+  @Test
+  void anotherReplicaRepairsWhatAPowerLossHasTakenFromKafka() {
+    writeAsKafka(0, 2, 3);
+    stopCompacting();
+    log = open(OpenState.UNKNOWN);
+
+    List<SegmentPatch> patches = SegmentPatch.forDamageOf(log);
+    assertThat(patches).hasSize(1);
+    patches.get(0).add(TestBatches.placed(1, 0, NOW_MS, "lost"));
+    assertThat(patches).allMatch(SegmentPatch::isComplete).allMatch(SegmentPatch::fits);
+    apply(patches);
+
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(values(0)).containsExactly("a", "lost", "a", "a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 5})
+  void aFollowerDropsAGapThatItsLeaderHasNotPassed(long leaderEnd) throws IOException {
+    writeAsKafka(0, 10, 20);
+    stopCompacting();
+    log = open(OpenState.UNKNOWN);
+
+    log.truncateTo(leaderEnd);
+
     assertThat(log.integrity().damage()).isEmpty();
+    assertThatALostEndCutsTheLog(1);
+  }
+
+  @Test
+  void aGapOfRitsemStillEndsALogThatKafkaHasNotCompacted() throws IOException {
+    writeAsKafka(0, 10);
+    stopCompacting();
+    log = open(OpenState.UNKNOWN);
+
+    assertThatALostEndCutsTheLog(11);
+  }
+
+  @Test
+  void aRollbackForgetsTheKeptGaps() throws IOException {
+    writeAsKafka(0, 10, 20);
+    stopCompacting();
+    open(OpenState.UNKNOWN).close();
+    assertThat(disk.files()).filteredOn(file -> file.toString().endsWith(".kept")).hasSize(1);
+
+    TakeoverMark.release(disk, DIRECTORY);
+
+    assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(".kept"));
+  }
+
+  private void stopCompacting() {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("delete"));
+  }
+
+  private void apply(List<SegmentPatch> patches) {
+    new LogRepair.Patch(patches).run(log);
+    log = open(new OpenState(true, log.recoveryPoint(), 0, 0).with(log.integrity().manifest(), 0));
+    log.advanceHighWatermark(Long.MAX_VALUE);
   }
 
   /** Appends to the active segment and the next, and loses what the first one has got. */

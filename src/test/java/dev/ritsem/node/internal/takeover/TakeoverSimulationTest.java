@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.Log;
@@ -15,7 +16,10 @@ import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.manifest.LogManifest;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.repair.DamageDiscard;
+import dev.ritsem.broker.log.repair.LogRepair;
 import dev.ritsem.broker.log.repair.LogVerification;
+import dev.ritsem.broker.log.repair.SegmentPatch;
 import dev.ritsem.simulation.SimulationContract;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.OldMessages;
@@ -40,7 +44,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The first start on a partition of Apache Kafka, with any mix of message formats. Ritsem either
  * serves every record, or refuses a log with old messages before it has changed a byte. The gaps
  * that Kafka's compaction has left between segments are no damage, even after the journal is lost,
- * whatever the age of the checkpoints, and wherever a crash interrupts the first start.
+ * whatever the age of the checkpoints, and wherever a crash interrupts the first start. If the
+ * topic is no longer compacted, those above the recovery point are damage, and accepting their loss
+ * costs no record.
  */
 public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulationTest.Outcome> {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(1, 2), "orders", 0);
@@ -52,6 +58,7 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
   public enum Outcome {
     SERVED,
     SERVED_WITH_GAPS,
+    SERVED_AFTER_ACCEPTED_LOSS,
     SERVED_UP_TO_TORN_SEGMENT,
     REFUSED_BY_CHECK,
     REFUSED_BY_NODE
@@ -115,6 +122,10 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
       kafka.crash();
       log = kafka.open(state.afterCrash().with(journaled, 0));
     }
+    if (kafka.hasDoubtfulGaps()) {
+      checkAndClose(acceptLoss(log, kafka, state), kafka);
+      return kafka.served();
+    }
     checkAndClose(log, kafka);
     kafka.disk.crash(kafka.random);
     OpenState clean = new OpenState(true, kafka.endOffset, 0, kafka.endOffset);
@@ -122,6 +133,21 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     verify(withoutJournal);
     checkAndClose(withoutJournal, kafka);
     return kafka.served();
+  }
+
+  /** Each gap above the recovery point is reported, and nothing else than gaps. */
+  private static Log acceptLoss(Log damaged, KafkaLog kafka, OpenState state) {
+    verify(damaged);
+    assertThat(damaged.integrity().damage())
+        .as("the damage of a log that is no longer compacted")
+        .isSubsetOf(kafka.gaps)
+        .containsAll(kafka.gaps.stream().filter(gap -> gap.to() > state.recoveryPoint()).toList());
+    new LogRepair.Patch(new DamageDiscard(damaged).of(SegmentPatch.forDamageOf(damaged)))
+        .run(damaged);
+    kafka.crash();
+    Log log = kafka.open(state.afterCrash().with(damaged.integrity().manifest(), 0));
+    verify(log);
+    return log;
   }
 
   /** The crash comes before any one change of the disk, or after the last. */
@@ -168,8 +194,11 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     for (long offset = 0; offset < log.view().logEndOffset(); ) {
       RecordsSlice slice = log.view().read(offset, 1, true, Long.MAX_VALUE).records();
       ByteBuffer batch = slice.toByteBuffer();
-      offset = RecordBatch.at(batch, batch.position()).nextOffset();
-      Channels.newChannel(served).write(batch);
+      RecordBatch header = RecordBatch.at(batch, batch.position());
+      offset = header.nextOffset();
+      if (!header.isEmpty()) {
+        Channels.newChannel(served).write(batch);
+      }
       slice.release();
     }
     return served.toByteArray();
@@ -188,7 +217,12 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     private final Random random;
     private final boolean stoppedCleanly;
     private final boolean isCompacted;
+    private final boolean wasCompacted;
     private boolean hasGaps;
+
+    /** Those between the segments that Kafka's own recovery keeps. */
+    private final List<OffsetRange> gaps = new ArrayList<>();
+
     private int magic = RecordBatch.MAGIC_V2;
     private boolean hasOldMessages;
     private boolean hasTornClosedSegment;
@@ -205,31 +239,36 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
       this.random = random;
       this.stoppedCleanly = random.nextBoolean();
       this.isCompacted = random.nextBoolean();
+      this.wasCompacted = isCompacted || random.nextBoolean();
       disk.createDirectories(PARTITION);
-      AtomicFile.replace(
+      AtomicFile.replaceDurably(
           disk,
           PARTITION.resolve(LogFileNames.PARTITION_METADATA),
           "version: 0\ntopic_id: " + ID.topicId());
       for (int left = random.nextInt(SEGMENTS_MAX); left >= 0; left--) {
         boolean isTorn = !stoppedCleanly && random.nextInt(left == 0 ? 2 : 4) == 0;
-        writeSegment(isTorn);
+        writeSegment(isTorn, wasCompacted && left > 0 && !isTorn && random.nextBoolean());
         hasTornClosedSegment |= isTorn && left > 0;
       }
     }
 
-    private void writeSegment(boolean isTorn) throws IOException {
+    private void writeSegment(boolean isTorn, boolean isCleaned) throws IOException {
       long endBeforeGap = nextOffset;
-      if (isCompacted && nextOffset > 0 && random.nextBoolean()) {
+      if (wasCompacted && nextOffset > 0 && random.nextBoolean()) {
         nextOffset += 1 + random.nextInt(RECORDS_MAX);
         hasGaps = true;
       }
       long baseOffset = nextOffset;
       ByteArrayOutputStream segment = new ByteArrayOutputStream();
       for (int left = random.nextInt(BATCHES_MAX); left >= 0; left--) {
+        nextOffset += isCleaned ? random.nextInt(2) : 0;
         segment.writeBytes(nextBatch());
       }
       if (!hasTornClosedSegment) {
         segment.writeTo(records);
+        if (baseOffset > endBeforeGap) {
+          gaps.add(new OffsetRange(endBeforeGap, baseOffset));
+        }
         recoveryPoints.addAll(List.of(endBeforeGap, baseOffset));
         endOffset = nextOffset;
       }
@@ -272,7 +311,14 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
       }
     }
 
+    boolean hasDoubtfulGaps() {
+      return !isCompacted && !gaps.isEmpty();
+    }
+
     Outcome served() {
+      if (hasDoubtfulGaps()) {
+        return Outcome.SERVED_AFTER_ACCEPTED_LOSS;
+      }
       if (hasTornClosedSegment) {
         return Outcome.SERVED_UP_TO_TORN_SEGMENT;
       }

@@ -338,9 +338,10 @@ class SocketServerLimitsTest {
                 "max.connections.per.ip", "0", "max.connections.per.ip.overrides", "127.0.0.1:2"),
             handler)) {
       RawClient first = fixture.connect();
-      try (RawClient second = fixture.connect();
+      RawClient second = fixture.connect();
+      await("both loops have counted", () -> fixture.server.connectionCount() == 2);
+      try (second;
           RawClient third = fixture.connect()) {
-        assertThat(second).isNotSameAs(third);
         assertThat(third.isClosedByServer()).isTrue();
         first.close();
         await("the first is gone", () -> fixture.server.connectionCount() == 1);

@@ -160,6 +160,9 @@ final class FollowRoutes {
         .mapAsync(
             1,
             events -> {
+              if (events.length == 0) {
+                return CompletableFuture.completedFuture(Done.getInstance());
+              }
               CompletableFuture<Done> sent = new CompletableFuture<>();
               stream.send(events, () -> sent.complete(Done.getInstance()));
               return sent;

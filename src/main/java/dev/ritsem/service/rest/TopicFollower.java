@@ -87,8 +87,9 @@ final class TopicFollower {
   /** Completes when the client has left. */
   private final CompletableFuture<Done> left = new CompletableFuture<>();
 
-  /** The latest step, with the pause before it. */
-  private volatile CompletionStage<byte[]> latest = CompletableFuture.completedFuture(NONE);
+  /** The end of the latest step, with the pause before it. It must not keep the step's events. */
+  private volatile CompletionStage<Done> latest =
+      CompletableFuture.completedFuture(Done.getInstance());
 
   /**
    * What the client wants to see.
@@ -140,8 +141,11 @@ final class TopicFollower {
   }
 
   /**
-   * The events, some in each element; can run once. The position comes first, because the
-   * connection may break before a record.
+   * The events of one step in each element, which may be empty; can run once. The position comes
+   * first, because the connection may break before a record.
+   *
+   * <p>An element is not charged until it is written. So no operator may ask for one ahead of the
+   * client, as even {@code filter} does.
    */
   Source<byte[], NotUsed> events() {
     return Source.single(positionOnly())
@@ -149,7 +153,6 @@ final class TopicFollower {
             Source.unfoldAsync(
                 NotUsed.getInstance(),
                 same -> next().thenApply(events -> events.map(bytes -> Pair.create(same, bytes)))))
-        .filter(events -> events.length > 0)
         .watchTermination(
             (notUsed, end) -> {
               Callbacks.onComplete(end, (done, failure) -> left.complete(done));
@@ -159,7 +162,7 @@ final class TopicFollower {
 
   /** Completes when the events have ended, and no step or pause keeps this object any more. */
   CompletionStage<?> ended() {
-    return left.thenCompose(done -> latest).handle((events, failure) -> Done.getInstance());
+    return left.thenCompose(done -> latest);
   }
 
   /** The events of the next step, which may be none; empty at the end of the stream. */
@@ -169,8 +172,10 @@ final class TopicFollower {
     }
     Duration wait = pause;
     pause = Duration.ZERO;
-    latest = wait.isZero() ? step() : Patterns.after(wait, system, this::step);
-    return latest.thenApply(Optional::of);
+    CompletionStage<byte[]> step =
+        wait.isZero() ? step() : Patterns.after(wait, system, this::step);
+    latest = step.handle((events, failure) -> Done.getInstance());
+    return step.thenApply(Optional::of);
   }
 
   private CompletionStage<byte[]> step() {

@@ -186,6 +186,37 @@ class TopicFollowerTest {
     assertThat(ended).succeedsWithin(Duration.ofSeconds(LIMIT_S));
   }
 
+  @Test
+  void nothingIsReadUntilTheClientHasReceivedTheLastEvents() throws Exception {
+    AtomicInteger turns = new AtomicInteger();
+    TopicFollower follower =
+        follower(
+            /* cloudEvents= */ false,
+            task -> {
+              turns.incrementAndGet();
+              task.run();
+            });
+    CompletableFuture<byte[]> unread = new CompletableFuture<>();
+    UniqueKillSwitch client =
+        follower
+            .events()
+            .viaMat(KillSwitches.single(), Keep.right())
+            .mapAsync(
+                1,
+                events -> {
+                  unread.complete(events);
+                  return new CompletableFuture<Void>();
+                })
+            .to(Sink.ignore())
+            .run(kit.system());
+    assertThat(unread).succeedsWithin(Duration.ofSeconds(LIMIT_S));
+
+    client.shutdown();
+
+    assertThat(follower.ended()).succeedsWithin(Duration.ofSeconds(LIMIT_S));
+    assertThat(turns).hasValue(0);
+  }
+
   private CompletableFuture<byte[]> follow(boolean cloudEvents, Executor turns) {
     return follower(cloudEvents, turns)
         .events()

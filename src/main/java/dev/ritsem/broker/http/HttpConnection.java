@@ -9,6 +9,7 @@ import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpReply.Document;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.transport.ClientNetwork;
+import dev.ritsem.wire.transport.FrameConnection;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.CodecException;
@@ -163,6 +164,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     var unused = context.close();
   }
 
+  /** The connection has lost its memory, so it must not keep an unread response any longer. */
+  private static void evict(ChannelHandlerContext context) {
+    FrameConnection.closeAtOnce(context.channel());
+  }
+
   private void endLimit() {
     if (limit != null) {
       limit.cancel(false);
@@ -181,7 +187,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void keepHead(ChannelHandlerContext context, RequestHead head) {
     if (context.channel().isActive()) {
-      keptHead = parts.bodies().claim(owner, head.bytes(), () -> close(context));
+      keptHead = parts.bodies().claim(owner, head.bytes(), () -> evict(context));
     }
   }
 
@@ -548,7 +554,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (context.executor().inEventLoop() && body != null) {
       body.release();
     }
-    close(context);
+    evict(context);
   }
 
   private static void sendContinue(ChannelHandlerContext context, HttpRequest request) {
@@ -569,7 +575,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       send(context, responder, document);
     } else if (reply instanceof HttpReply.LongText text) {
       long held = Math.min(text.heldBytes(), parts.bodies().limit() / LONG_TEXT_PART);
-      response = parts.bodies().claim(owner, LONG_TEXT_BYTES + held, () -> close(context));
+      response = parts.bodies().claim(owner, LONG_TEXT_BYTES + held, () -> evict(context));
       responder.send(text);
     } else if (reply instanceof HttpReply.Dialogue parted) {
       dialogue =
@@ -578,7 +584,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               responder,
               parted,
               workers(),
-              parts.bodies().claim(owner, 0, () -> close(context)));
+              parts.bodies().claim(owner, 0, () -> evict(context)));
       dialogue.begin();
     } else if (reply instanceof HttpReply.Events events) {
       stream(context, responder, events, visitor);
@@ -597,7 +603,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Charges a response until it is sent; also an error, which may quote much of the request. */
   private void send(ChannelHandlerContext context, HttpResponder responder, Document document) {
-    response = parts.bodies().claim(owner, document.body().remaining(), () -> close(context));
+    response = parts.bodies().claim(owner, document.body().remaining(), () -> evict(context));
     responder.send(document);
   }
 
@@ -613,7 +619,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     new ChannelEventStream(
             context.channel(),
             workers(),
-            parts.bodies().claim(owner, 0, () -> close(context)),
+            parts.bodies().claim(owner, 0, () -> evict(context)),
             () -> parts.users().mayStay(visitor))
         .begin(events);
   }

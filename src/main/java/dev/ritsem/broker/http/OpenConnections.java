@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.wire.transport.ClientNetwork;
+import dev.ritsem.wire.transport.FrameConnection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -143,6 +144,6 @@ final class OpenConnections {
   }
 
   private static void close(Channel channel) {
-    var unused = channel.close();
+    FrameConnection.closeAtOnce(channel);
   }
 }

@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.CompactingSslHandler;
+import dev.ritsem.wire.transport.FrameConnection;
 import dev.ritsem.wire.transport.HandshakeCharge;
 import dev.ritsem.wire.transport.KeyUpdateLimit;
 import io.netty.buffer.ByteBuf;
@@ -80,12 +81,7 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
 
   private SharedBudget<String>.Claim claimFor(Channel channel) {
     SharedBudget<String>.Claim claim =
-        memory.claimBeforeLogin(
-            HANDSHAKES,
-            0,
-            () -> {
-              var unused = channel.close();
-            });
+        memory.claimBeforeLogin(HANDSHAKES, 0, () -> FrameConnection.closeAtOnce(channel));
     channel.closeFuture().addListener(closed -> claim.release());
     OpenConnections.passToUser(channel, claim);
     return claim;

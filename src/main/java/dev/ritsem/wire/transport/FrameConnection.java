@@ -426,31 +426,41 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
    * connect. The receiver is notified afterwards.
    */
   public void close(String reason) {
-    close(reason, this::close);
+    execute(
+        () -> {
+          if (!isClosed()) {
+            closeReason = reason;
+            faults.accept(reason);
+            close();
+          }
+        });
   }
 
   /**
-   * Closes the connection for a reason, and frees what the other side has not read yet. TLS would
-   * try to send it for some seconds. From any thread.
+   * Closes the connection {@linkplain #closeAtOnce at once} for a reason, also if it is closing
+   * already. From any thread.
    */
   public void drop(String reason) {
-    close(
-        reason,
+    execute(
         () -> {
-          // Behind the handler of TLS.
-          ChannelFuture unused = channel().pipeline().firstContext().close();
+          if (!isClosed()) {
+            closeReason = reason;
+            faults.accept(reason);
+          }
+          if (!ended) {
+            closeAtOnce(channel());
+          }
         });
   }
 
-  private void close(String reason, Runnable way) {
-    execute(
-        () -> {
-          if (closeReason == null && !ended) {
-            closeReason = reason;
-            faults.accept(reason);
-            way.run();
-          }
-        });
+  /**
+   * Closes a channel, and frees what the other side has not read yet. TLS would try to send it for
+   * some seconds. From any thread.
+   */
+  public static void closeAtOnce(Channel open) {
+    // Behind the handler of TLS.
+    ChannelHandlerContext first = open.pipeline().firstContext();
+    ChannelFuture unused = first == null ? open.close() : first.close();
   }
 
   /** Closes the connection after the written data was sent. On the event loop. */

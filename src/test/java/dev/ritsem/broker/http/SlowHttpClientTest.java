@@ -76,6 +76,13 @@ class SlowHttpClientTest {
                                     call ->
                                         new HttpReply.LongText(
                                             "text/plain", List.of("x").iterator(), HELD_BYTES)),
+                            HttpRoute.get("/events", "An event.")
+                                .forEveryone()
+                                .answer(
+                                    call ->
+                                        new HttpReply.Events(
+                                            stream ->
+                                                stream.send("event", new byte[RESPONSE_BYTES]))),
                             HttpRoute.get("/fault", "An error.")
                                 .answer(
                                     call -> {
@@ -148,6 +155,21 @@ class SlowHttpClientTest {
 
     assertThat(channel.isOpen()).as("the oldest response of the client with the most").isFalse();
     assertThat(memory.used()).isEqualTo(3 * RESPONSE_BYTES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/text", "/long", "/events"})
+  void anEvictedConnectionDoesNotWaitForItsEncryption(String path) {
+    memory.limitTo(10 * HELD_BYTES);
+    channel.pipeline().addLast(new FullSocket(), new WaitingTls());
+    open();
+    send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    channel.runPendingTasks();
+    assertThat(channel.isOpen()).isTrue();
+
+    memory.limitTo(0);
+
+    assertThat(channel.isOpen()).isFalse();
   }
 
   @ParameterizedTest
@@ -231,6 +253,12 @@ class SlowHttpClientTest {
     channel.runPendingTasks();
     assertThat(channel.outboundMessages()).hasSize(6);
     channel.finishAndReleaseAll();
+  }
+
+  /** TLS keeps a connection open for a while whose client does not read. */
+  private static final class WaitingTls extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {}
   }
 
   /** The client's buffers are full: nothing is ever written. */

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameConnectionTest {
   private static final long STALL_MS = 30_000;
@@ -227,8 +229,9 @@ class FrameConnectionTest {
     channel.finishAndReleaseAll();
   }
 
-  @Test
-  void aDroppedConnectionDoesNotWaitForItsEncryption() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDroppedConnectionDoesNotWaitForItsEncryption(boolean isClosingForAFault) {
     EmbeddedChannel channel = new EmbeddedChannel();
     FrameConnection connection =
         new FrameConnection(
@@ -240,7 +243,11 @@ class FrameConnectionTest {
           @Override
           public void close(ChannelHandlerContext context, ChannelPromise promise) {}
         });
-    connection.close();
+    if (isClosingForAFault) {
+      connection.close("it has sent garbage");
+    } else {
+      connection.close();
+    }
     assertThat(channel.isOpen()).isTrue();
 
     connection.drop("it needs too much memory");

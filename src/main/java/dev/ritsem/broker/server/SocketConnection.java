@@ -253,6 +253,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         "connections, pending requests and unread responses exceed the memory budget, and"
             + " this client uses the most";
     memory.ofKnown(owner, parts.known().claim(account, CONNECTION_BYTES, () -> evict(reason)));
+    memory.evictIfStuck(this::evict);
     memory.countFilesIn(parts.filesOf(account, this::evict));
     if (!listener.isPlaintext()) {
       events().count(Event.AUTHENTICATED);

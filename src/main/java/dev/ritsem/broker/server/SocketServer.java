@@ -283,6 +283,15 @@ public final class SocketServer {
     dispatcher = requests;
     enter(Phase.SERVING);
     takeUp();
+    sweeps.add(
+        acceptors
+            .get(0)
+            .eventLoop()
+            .scheduleWithFixedDelay(
+                PeriodicTask.of("evict stuck requests", parts.memory()::evictStuck),
+                SWEEP_MS,
+                SWEEP_MS,
+                TimeUnit.MILLISECONDS));
     for (EventLoop loop : loops.executors()) {
       sweeps.add(
           loop.scheduleWithFixedDelay(

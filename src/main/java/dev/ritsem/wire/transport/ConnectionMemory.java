@@ -3,6 +3,7 @@ package dev.ritsem.wire.transport;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.wire.transport.RequestMemory.Paused;
 import dev.ritsem.wire.transport.RequestMemory.Share;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ public final class ConnectionMemory {
   /** Holds the complete requests instead of the share; null as long as they are in that. */
   private SharedBudget<String>.@Nullable Claim moved;
 
+  /** Null unless the connection is closed if its requests are stuck. */
+  private StuckRequests.@Nullable Holder stuck;
+
   private final RequestMemory requests;
   private Share share;
 
@@ -49,6 +53,7 @@ public final class ConnectionMemory {
   private boolean waits = true;
 
   private long requestBytes;
+  private long answeredBytes;
 
   /** The part of them that belongs to an incomplete frame. */
   private long incompleteBytes;
@@ -109,6 +114,25 @@ public final class ConnectionMemory {
   }
 
   /**
+   * The known client loses the connection if its requests are stuck while others starve.
+   *
+   * @param evict gets the reason, on any thread
+   */
+  public void evictIfStuck(Consumer<String> evict) {
+    if (!ended) {
+      stuck = share.holder(evict);
+      stuck.holds(requestBytes, answeredBytes);
+    }
+  }
+
+  private void neverEvict() {
+    if (stuck != null) {
+      stuck.remove();
+      stuck = null;
+    }
+  }
+
+  /**
    * Counts the files that responses keep open from now on.
    *
    * @param holder is released when the connection has ended
@@ -152,6 +176,7 @@ public final class ConnectionMemory {
   /** The connection reads on even if there is no memory, and is not closed for its files. */
   void neverWait() {
     waits = false;
+    neverEvict();
     releaseFiles();
   }
 
@@ -173,6 +198,7 @@ public final class ConnectionMemory {
 
   public void release(long less) {
     if (moved == null) {
+      answeredBytes += less;
       releaseInShare(less);
     } else {
       moved.add(-less);
@@ -216,6 +242,9 @@ public final class ConnectionMemory {
 
   private void changeRequests(long more) {
     requestBytes += more;
+    if (stuck != null) {
+      stuck.holds(requestBytes, answeredBytes);
+    }
     if (claim != null && anonymous) {
       claim.add(more);
     }
@@ -309,6 +338,7 @@ public final class ConnectionMemory {
   void end() {
     if (!ended) {
       ended = true;
+      neverEvict();
       releaseFiles();
       share.leave();
       if (claim != null) {

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,17 +15,21 @@ import org.jspecify.annotations.Nullable;
  * reading.
  *
  * <p>Each owner, such as a user, has a {@link Share}, which may be as large as the memory that is
- * free. So one owner alone gets half of it, and others always find room.
+ * free. So one owner alone gets half of it.
  *
  * <p>A share may be full of incomplete frames. To avoid a deadlock, one of its connections at a
  * time may continue until its frame is complete; if the whole memory is full, one connection of the
  * node. The next one continues only when complete requests alone leave room. So the reserved memory
  * stays below twice the sum of the limit and a frame, and the bytes that connections were reading
- * at that moment.
+ * at that moment, and the reserve.
  *
  * <p>A huge frame on top of half of the memory could leave nothing for others, for as long as its
  * request waits. So a connection is closed if its share {@linkplain Share#crowdsOutOthers crowds
  * out the others}. Ordinary frames do not get that far: they wait for responses at three quarters.
+ *
+ * <p>Several owners together can fill the memory. So the first few bytes of each share also count
+ * in a reserve, and a share that holds no more reads on while the reserve has room. If a small
+ * owner starves all the same, {@link StuckRequests} closes connections of others.
  *
  * <p>Thread-safe.
  */
@@ -44,7 +49,19 @@ public final class RequestMemory {
   /** What an owner may have however small the memory is, so that ordinary frames always pass. */
   private static final long SHARE_BYTES_MIN = 8 << 20;
 
+  /** A share may have this part of the memory in the reserve, which is the part of others. */
+  private static final int LIGHT_PART = 64;
+
+  /** Less than a huge frame has when it grows to its full length. */
+  private static final long LIGHT_BYTES_MAX = 4 << 20;
+
   private final long limitBytes;
+  private final long lightBytes;
+  private final StuckRequests stuck;
+
+  /** The sum of the first {@link #lightBytes} of all shares. */
+  private final AtomicLong inReserveBytes = new AtomicLong();
+
   private final AtomicLong reservedBytes = new AtomicLong();
 
   /** The part of the reserved bytes that belongs to incomplete frames. */
@@ -67,6 +84,7 @@ public final class RequestMemory {
     private final ConcurrentLinkedQueue<Paused> paused = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger connections = new AtomicInteger();
+    private volatile boolean admitted;
 
     private Share(Object owner) {
       this.owner = owner;
@@ -91,11 +109,53 @@ public final class RequestMemory {
     }
 
     private boolean allows(Paused connection, boolean midFrame) {
-      return hasRoom() || (midFrame && mayFinish(connection));
+      return hasRoom() || hasReserve() || (midFrame && mayFinish(connection));
     }
 
     boolean hasRoom() {
       return reservedBytes.get() < limitBytes - RequestMemory.this.reservedBytes.get();
+    }
+
+    boolean isLight() {
+      return reservedBytes.get() < lightBytes;
+    }
+
+    private boolean hasReserve() {
+      return isLight()
+          && (inReserveBytes.get() < limitBytes / PART_OF_OTHERS
+              || (admitted && RequestMemory.this.reservedBytes.get() / 2 < limitBytes));
+    }
+
+    /** Whether the owner, while it is light, reads even if the reserve is used up. */
+    void admit(boolean now) {
+      admitted = now;
+      if (now) {
+        resumeAll();
+      }
+    }
+
+    long reservedBytes() {
+      return reservedBytes.get();
+    }
+
+    /** Whether connections wait, and not just for responses to the owner's own requests. */
+    boolean waitsForOthers() {
+      return !paused.isEmpty() && reservedBytes.get() - incompleteBytes.get() < lightBytes;
+    }
+
+    /** A connection that is closed if its requests are stuck while others starve. */
+    StuckRequests.Holder holder(Consumer<String> evict) {
+      return stuck.add(this, evict);
+    }
+
+    /** Returns what the share holds afterwards. */
+    private long change(long more) {
+      long after = reservedBytes.addAndGet(more);
+      long light = Math.min(after, lightBytes) - Math.min(after - more, lightBytes);
+      if (light != 0) {
+        inReserveBytes.addAndGet(light);
+      }
+      return after;
     }
 
     /** Whether the share, with so many more bytes, would leave too little for other owners. */
@@ -151,7 +211,7 @@ public final class RequestMemory {
     }
 
     void reserve(long bytes) {
-      reservedBytes.addAndGet(bytes);
+      change(bytes);
       RequestMemory.this.reservedBytes.addAndGet(bytes);
     }
 
@@ -160,7 +220,7 @@ public final class RequestMemory {
         return;
       }
       long before = RequestMemory.this.reservedBytes.getAndAdd(-bytes);
-      if (reservedBytes.addAndGet(-bytes) == 0 && connections.get() == 0) {
+      if (change(-bytes) == 0 && connections.get() == 0) {
         forgetUnused(owner);
       }
       // Below the limit the favoured connections of the shares continue.
@@ -212,6 +272,13 @@ public final class RequestMemory {
 
   public RequestMemory(long limitBytes) {
     this.limitBytes = limitBytes;
+    this.lightBytes = Math.min(limitBytes / LIGHT_PART, LIGHT_BYTES_MAX);
+    this.stuck = new StuckRequests(limitBytes);
+  }
+
+  /** Makes room for small owners that starve. Called once a second, always by the same thread. */
+  public void evictStuck() {
+    stuck.check(waiting, reservedBytes.get());
   }
 
   /** The share of an owner, for one more connection until {@link Share#leave}. */
@@ -250,6 +317,7 @@ public final class RequestMemory {
     for (Share share : waiting) {
       if (all
           || share.hasRoom()
+          || share.hasReserve()
           || (share.incompleteBytes.get() > 0 && share.vacantFavour() != null)) {
         share.resumeAll();
       }

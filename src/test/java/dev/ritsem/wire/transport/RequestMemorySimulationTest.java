@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class RequestMemorySimulationTest {
   private static final int LIMIT_BYTES = 10_000;
   private static final int FRAME_BYTES_MAX = 3 * LIMIT_BYTES;
+  private static final int LARGE_LIMIT_BYTES = 2 << 20;
   private static final int FRAMES_PER_CLIENT = 4;
 
   @Test
@@ -29,17 +30,102 @@ class RequestMemorySimulationTest {
     Seeds.forEach(RequestMemorySimulationTest.class, 500, seed -> simulate(Seeds.random(seed)));
   }
 
+  @Test
+  void hostileOwnersDoNotStopALightOne() {
+    Seeds.forEach(RequestMemorySimulationTest.class, 60, seed -> attack(Seeds.random(seed)));
+  }
+
+  @Test
+  void heavyOwnersUnderBackPressureKeepTheirConnections() {
+    Seeds.forEach(RequestMemorySimulationTest.class, 20, seed -> press(Seeds.random(seed)));
+  }
+
+  /**
+   * The attackers never finish their frames, or never get responses. Heavy ones come again and
+   * again.
+   */
+  private static void attack(Random random) {
+    RequestMemory memory = new RequestMemory(LARGE_LIMIT_BYTES);
+    int owners = 2 << random.nextInt(7);
+    List<Client> clients = new ArrayList<>();
+    Runnable wave =
+        () -> {
+          for (int owner = 1; owner <= owners; owner++) {
+            int length = random.nextInt(LARGE_LIMIT_BYTES, 3 * LARGE_LIMIT_BYTES / 2) / owners;
+            Client hostile = new Client(memory, owner, random, LARGE_LIMIT_BYTES);
+            hostile.hold(length, random.nextBoolean() ? length : length - 1);
+            clients.add(hostile);
+          }
+          runWhilePossible(clients, random);
+        };
+    wave.run();
+    memory.evictStuck();
+    Client light = new Client(memory, 0, random, LARGE_LIMIT_BYTES);
+    light.send(LARGE_LIMIT_BYTES / 128);
+    clients.add(light);
+    runWhilePossible(clients, random);
+
+    for (int second = 0; second < 6 && light.responses == 0; second++) {
+      memory.evictStuck();
+      // Owners that hold no more than the light one cannot be told from it, except by their age.
+      if (owners <= 32) {
+        wave.run();
+      }
+      runWhilePossible(clients, random);
+    }
+
+    assertThat(light.responses).as("responses beside %s hostile owners", owners).isOne();
+    clients.forEach(client -> client.channel.finishAndReleaseAll());
+  }
+
+  /** Requests come faster than they are answered, which is an eighth of the memory a second. */
+  private static void press(Random random) {
+    RequestMemory memory = new RequestMemory(LARGE_LIMIT_BYTES);
+    int owners = 1 << random.nextInt(7);
+    int length = LARGE_LIMIT_BYTES / 128;
+    List<Client> clients = new ArrayList<>();
+    for (int i = 0; i < 64; i++) {
+      Client client = new Client(memory, i % owners, random, LARGE_LIMIT_BYTES);
+      client.answered = false;
+      for (int frame = 0; frame < FRAMES_PER_CLIENT; frame++) {
+        client.send(length);
+      }
+      clients.add(client);
+    }
+
+    for (int response = 1; response <= 64 * FRAMES_PER_CLIENT; response++) {
+      runWhilePossible(clients, random);
+      List<Client> due =
+          clients.stream().filter(client -> !client.unansweredLengths.isEmpty()).toList();
+      due.get(random.nextInt(due.size())).respond();
+      if (response % 16 == 0) {
+        memory.evictStuck();
+      }
+    }
+
+    assertThat(memory.reservedBytes()).isZero();
+    clients.forEach(client -> client.channel.finishAndReleaseAll());
+  }
+
+  private static void runWhilePossible(List<Client> clients, Random random) {
+    for (List<Runnable> steps = stepsOf(clients); !steps.isEmpty(); steps = stepsOf(clients)) {
+      steps.get(random.nextInt(steps.size())).run();
+    }
+  }
+
   private static void simulate(Random random) {
     RequestMemory memory = new RequestMemory(LIMIT_BYTES);
     int owners = random.nextInt(1, 4);
     List<Client> clients = new ArrayList<>();
     for (int count = random.nextInt(2, 7); count > 0; count--) {
-      clients.add(new Client(memory, random.nextInt(owners), random));
+      Client client = new Client(memory, random.nextInt(owners), random, LIMIT_BYTES);
+      for (int i = 0; i < FRAMES_PER_CLIENT; i++) {
+        client.send(random.nextInt(1, random.nextBoolean() ? LIMIT_BYTES : FRAME_BYTES_MAX));
+      }
+      clients.add(client);
     }
 
-    for (List<Runnable> steps = stepsOf(clients); !steps.isEmpty(); steps = stepsOf(clients)) {
-      steps.get(random.nextInt(steps.size())).run();
-    }
+    runWhilePossible(clients, random);
 
     assertThat(clients.stream().map(client -> client.responses))
         .as("responses per client when nothing can make progress")
@@ -61,40 +147,55 @@ class RequestMemorySimulationTest {
     private final Deque<Integer> unansweredLengths = new ArrayDeque<>();
     private final ConnectionMemory memory;
     private final Random random;
+    private final int limitBytes;
+    private int sent;
     private int responses;
+    private boolean answered = true;
+    private boolean hostile;
 
-    Client(RequestMemory requests, int owner, Random random) {
+    Client(RequestMemory requests, int owner, Random random, int limitBytes) {
+      this.limitBytes = limitBytes;
       this.random = random;
       memory = new ConnectionMemory(requests, owner);
       memory.ofKnown(owner, new SharedBudget<String>(Long.MAX_VALUE).claim("user", 0, () -> {}));
-      new FrameConnection(
-              channel.eventLoop(),
-              new ManualClock(1),
-              FRAME_BYTES_MAX,
-              memory,
-              this,
-              this::onClosed)
-          .attach(channel, null);
-      for (int i = 0; i < FRAMES_PER_CLIENT; i++) {
-        int length = random.nextInt(1, random.nextBoolean() ? LIMIT_BYTES : FRAME_BYTES_MAX);
-        unsent.writeInt(length).writeZero(length);
-      }
+      FrameConnection connection =
+          new FrameConnection(
+              channel.eventLoop(), new ManualClock(1), 3 * limitBytes, memory, this, reason -> {});
+      connection.attach(channel, null);
+      memory.evictIfStuck(
+          reason -> {
+            assertThat(hostile).as("evicted: %s", reason).isTrue();
+            connection.close(reason);
+          });
+      connection.resumeReading();
+    }
+
+    void send(int length) {
+      unsent.writeInt(length).writeZero(length);
+      sent++;
+    }
+
+    void hold(int length, int sentBytes) {
+      unsent.writeInt(length).writeZero(sentBytes);
+      hostile = true;
+      answered = false;
     }
 
     void addPossibleSteps(List<Runnable> steps) {
-      if (unsent.isReadable() && channel.config().isAutoRead()) {
+      if (unsent.isReadable() && channel.isOpen() && channel.config().isAutoRead()) {
         steps.add(this::read);
       }
       if (channel.hasPendingTasks()) {
         steps.add(channel::runPendingTasks);
       }
-      if (!unansweredLengths.isEmpty()) {
+      if (answered && !unansweredLengths.isEmpty()) {
         steps.add(this::respond);
       }
     }
 
     private void read() {
-      int count = Math.min(unsent.readableBytes(), random.nextInt(1, LIMIT_BYTES / 2));
+      int count =
+          Math.min(unsent.readableBytes(), random.nextInt(1, Math.min(limitBytes / 2, 32_768)));
       channel.writeInbound(unsent.readRetainedSlice(count));
     }
 
@@ -111,7 +212,12 @@ class RequestMemorySimulationTest {
 
     @Override
     public void onClosed(String reason) {
-      assertThat(responses).as("responses when closed: %s", reason).isEqualTo(FRAMES_PER_CLIENT);
+      if (hostile) {
+        unansweredLengths.forEach(memory::release);
+        unansweredLengths.clear();
+      } else {
+        assertThat(responses).as("responses when closed: %s", reason).isEqualTo(sent);
+      }
     }
   }
 }

@@ -39,6 +39,19 @@ class RequestMemoryTest {
   }
 
   @Test
+  void aLightOwnerReadsFromTheReserve() {
+    memory.join("greedy").reserve(80);
+    memory.join("also greedy").reserve(40);
+    Share light = memory.join("light");
+    assertThat(light.mayRead(connection("first"), false)).isTrue();
+    light.reserve(1);
+    assertThat(light.mayRead(connection("second"), false)).isFalse();
+
+    light.release(1);
+    assertThat(resumed).containsExactly("second");
+  }
+
+  @Test
   void whatOthersReleaseCountsForAllThatWait() {
     Share greedy = memory.join("greedy");
     Share modest = memory.join("modest");
@@ -69,7 +82,8 @@ class RequestMemoryTest {
   void ifAllIsUsedOneFrameOfTheNodeMayBeFinished() {
     Share greedy = memory.join("greedy");
     Share other = memory.join("other");
-    beginFrame(greedy, 100);
+    beginFrame(greedy, 98);
+    beginFrame(other, 2);
     Paused first = connection("first");
     assertThat(greedy.mayRead(first, true)).isTrue();
     assertThat(other.mayRead(connection("second"), true)).isFalse();

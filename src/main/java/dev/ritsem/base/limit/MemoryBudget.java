@@ -54,6 +54,9 @@ public final class MemoryBudget {
   /** In a tiny budget, an ordinary request has only this part. */
   private static final int ORDINARY_REQUEST_PART = 10;
 
+  /** Durable state and leftovers of closed connections may exceed the budget by this part. */
+  private static final int OVERDRAFT_PART = 3;
+
   private static final int TIMES_THE_REST = 4;
 
   /** For state that is in use: one account alone gets nine tenths. */
@@ -346,7 +349,19 @@ public final class MemoryBudget {
   /** Small accounts may exceed the durable limit, but all together not the whole budget. */
   private boolean isSpared(String owner, MemoryUse use, long bytes) {
     return isSmall(afterFailover(owner) + bytes * copiesOf(use))
-        && total.held() + expected(use) + bytes <= limit;
+        && total.held() + expected(use) + bytes <= limit
+        && !isSwampedBy(bytes);
+  }
+
+  /** What closed connections have left cannot make room for durable state, as claims do. */
+  private long leftoversInDurableRoom() {
+    return Math.max(0, transients.leftovers() - (limit - durableLimit));
+  }
+
+  /** Whether leftovers have taken so much that even small accounts must wait for their end. */
+  private boolean isSwampedBy(long bytes) {
+    return leftoversInDurableRoom() > 0
+        && total.held() + transients.leftovers() + bytes > limit + limit / OVERDRAFT_PART;
   }
 
   /** What counts even against a small account, beside what is charged. */
@@ -435,7 +450,7 @@ public final class MemoryBudget {
 
   private boolean hasRoom(String owner, MemoryUse use, long bytes, int timesTheRest) {
     long rest = durableLimit - total.afterFailover() - bytes;
-    if (heapIsNearlyFull || rest < expected(use)) {
+    if (heapIsNearlyFull || rest < expected(use) || isSwampedBy(bytes)) {
       return false;
     }
     if (!owner.equals(NODE) && isSmall(afterFailover(owner) + bytes)) {
@@ -446,7 +461,7 @@ public final class MemoryBudget {
     for (String unowned : UNOWNED) {
       counted += afterFailover(unowned);
     }
-    return counted / timesTheRest <= rest - kept;
+    return counted / timesTheRest <= rest - kept - leftoversInDurableRoom();
   }
 
   /**
@@ -459,6 +474,7 @@ public final class MemoryBudget {
    */
   private boolean fitsBesideLargeAccounts(String owner, MemoryUse use, long bytes) {
     if (heapIsNearlyFull
+        || isSwampedBy(bytes)
         || use == MemoryUse.METADATA
         || owner.equals(NODE)
         || !isSmall(afterFailover(owner) + bytes)) {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * the limit becomes, an owner with no more than one {@linkplain #keepingRoomFor ordinary request}
  * holds little.
  *
+ * <p>A claim can end in a {@linkplain #pinLeftover leftover}, which nothing refuses. So leftovers
+ * beyond the limit use that quarter up, and each owner gets only a part of the rest.
+ *
  * <p>Thread-safe.
  *
  * @param <K> the owners
@@ -34,6 +37,9 @@ public final class SharedBudget<K> {
 
   /** The reserve holds the ordinary requests of a heavy owner, of the node's work, and one more. */
   private static final int RESERVED_REQUESTS = 3;
+
+  /** Once leftovers have used half of the reserve, an owner may hold this part of the rest. */
+  private static final int REST_PART = 32;
 
   /** Bounds the search for a loser among the claims before a login. */
   private static final int OLDEST_COMPARED = 128;
@@ -49,7 +55,11 @@ public final class SharedBudget<K> {
   private long pinned;
   private long pinnedInReserve;
   private long pinnedInBackground;
+  private long overdraft;
   private long lostClaims;
+
+  /** Also read without the lock. */
+  private volatile long leftovers;
 
   /** Numbers claims and owners, the oldest lowest. A sorted set drops what compares as equal. */
   private long numbers;
@@ -107,11 +117,15 @@ public final class SharedBudget<K> {
     private volatile boolean lost;
     private boolean released;
     private boolean isOfBackground;
+    private boolean isLeftover;
     private boolean isBeforeLogin;
     private long arrival;
 
     /** What it was given of the reserve. It takes no more of that when it grows. */
     private long ofReserve;
+
+    /** The part of a leftover that counts against the reserve for claims. */
+    private long ofOverdraft;
 
     private Claim(K owner, long number, @Nullable Runnable onLost) {
       this.owner = owner;
@@ -171,7 +185,13 @@ public final class SharedBudget<K> {
 
     private void set(K newOwner, long newAmount) {
       if (!released) {
+        long more = isLeftover ? overdraftBy(newOwner, newAmount - amount) : 0;
+        long otherLeftovers = leftovers - amount;
         count(this, -1);
+        ofOverdraft = Math.min(newAmount, ofOverdraft + more);
+        if (isLeftover) {
+          leftovers = otherLeftovers + newAmount;
+        }
         owner = newOwner;
         amount = newAmount;
         count(this, 1);
@@ -236,10 +256,38 @@ public final class SharedBudget<K> {
   }
 
   /**
-   * The same, unless pinned claims would take half of the limit for this owner, or three quarters
-   * for all; then returns null. Only an owner that holds little may exceed the whole limit, with
-   * one claim of any size. Background work counts as a quarter at most. Owners that hold little
-   * have a reserve, which the others cannot use up.
+   * Like {@link #pin}, for what goes on after its claim has ended, as a closed connection's work.
+   */
+  public Claim pinLeftover(K owner, long amount) {
+    Claim claim = pin(owner, 0);
+    change(
+        () -> {
+          claim.isLeftover = true;
+          claim.set(owner, amount);
+        });
+    return claim;
+  }
+
+  /** The sum of the leftovers. Takes no lock. */
+  long leftovers() {
+    return leftovers;
+  }
+
+  /**
+   * How much of a leftover's growth is beyond the limit. An owner that has pinned more than a
+   * little gets no further claims then, so the rest is not held against the others.
+   */
+  private long overdraftBy(K owner, long growth) {
+    Owner known = owners.get(owner);
+    long counted = Math.min(growth, little() - (known == null ? 0 : known.pinnedAmount));
+    return Math.max(0, Math.min(counted, pinned - backgroundExcess() + growth - limit));
+  }
+
+  /**
+   * Like {@link #pin}, unless pinned claims would take half of the limit for this owner, or three
+   * quarters for all; then returns null. Only an owner that holds little may exceed the whole
+   * limit, with one claim of any size. Background work counts as a quarter at most. Owners that
+   * hold little have a reserve, which the others cannot use up.
    */
   public @Nullable Claim tryPin(K owner, long amount) {
     return tryPin(owner, amount, 0);
@@ -375,7 +423,16 @@ public final class SharedBudget<K> {
     long unpinnedMax = largest.amount <= ordinary ? reserve() : limit / UNPINNED_PART;
     return largest.amount > ownerLimit
         || (used - backgroundExcess() > limit
-            && (largest.pinnedAmount > little() || used - pinned > unpinnedMax));
+            && (largest.pinnedAmount > little()
+                || used - pinned > unpinnedMax
+                || exceedsRestOfReserve(largest)));
+  }
+
+  /** Any claim may become a leftover. Without this, each new owner could add a quarter. */
+  private boolean exceedsRestOfReserve(Owner owner) {
+    long rest = reserve() - overdraft - (used - pinned);
+    return leftovers > little()
+        && owner.amount > (rest >= reserve() / 2 ? little() : rest / REST_PART);
   }
 
   /** Adds a claim to the sums, or subtracts it. An empty one is not known to the budget. */
@@ -391,6 +448,7 @@ public final class SharedBudget<K> {
       owner.pinnedAmount += sign * claim.amount;
       pinned += sign * claim.amount;
       pinnedInBackground += claim.isOfBackground ? sign * claim.amount : 0;
+      overdraft += sign * claim.ofOverdraft;
       pinnedInReserve += sign * claim.ofReserve;
     } else if (sign > 0) {
       owner.largestClaims.add(claim);

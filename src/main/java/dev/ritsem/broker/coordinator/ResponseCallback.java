@@ -25,6 +25,9 @@ public interface ResponseCallback<R> {
   /** The request is decided, and its response waits for a commit. */
   default void awaitsCommit() {}
 
+  /** Only this callback is kept of the request, and its response waits for other clients. */
+  default void awaitsOthers() {}
+
   /** Runs the action, on any thread, once the client has been refused without the coordinator. */
   default void whenGivenUp(Runnable action) {}
 

@@ -95,7 +95,7 @@ final class PendingRequests {
       String payer = heaviestPayer();
       boolean isPassedOn =
           !payer.isEmpty() && !payer.equals(account) && !payer.equals(MemoryBudget.NODE);
-      orphans = budget.pin(isPassedOn ? payer : account, connectionBytes + objectBytes);
+      orphans = budget.pinLeftover(isPassedOn ? payer : account, connectionBytes + objectBytes);
       if (isPassedOn) {
         memory.moveRequestsTo(orphans);
       }

@@ -190,6 +190,49 @@ class SharedBudgetTest {
     assertThat(shared.claim("modest", 10, () -> {}).isLost()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5, 50, 5_000})
+  void leftoversOfAnyNumberOfOwnersAreBounded(int owners) {
+    SharedBudget<String> shared = new SharedBudget<>(1_000_000);
+    SharedBudget<String>.Claim light = shared.claim("light", 200, () -> {});
+
+    for (int i = 0; i < owners; i++) {
+      SharedBudget<String>.Claim connection = shared.claim("owner " + i, 0, () -> {});
+      long admitted = 0;
+      for (connection.add(100); !connection.isLost(); connection.add(100)) {
+        admitted += 100;
+      }
+      shared.pinLeftover("owner " + i, admitted);
+    }
+
+    assertThat(shared.used()).isLessThanOrEqualTo(1_250_000);
+    if (owners <= 50) {
+      assertThat(light.isLost()).isFalse();
+      assertThat(shared.claim("new", 200, () -> {}).isLost()).isFalse();
+    }
+  }
+
+  @Test
+  void leftoversOfOneOwnerCostOthersNoClaimWhenTheLimitHasShrunk() {
+    SharedBudget<String> shared = new SharedBudget<>(1_000);
+    shared.pinLeftover("heavy", 5_000);
+
+    assertThat(shared.claim("modest", 50, () -> {}).isLost()).isFalse();
+  }
+
+  @Test
+  void leftoversTakeTheRoomOfDurableState() {
+    MemoryBudget memory = new MemoryBudget(1_000_000);
+    SharedBudget<String>.Claim left = memory.transients().pinLeftover("heavy", 950_000);
+
+    assertThat(memory.admit("heavy", MemoryUse.PRODUCERS, 300_000)).isPresent();
+    assertThat(memory.admit("light", MemoryUse.PRODUCERS, 1_000)).isEmpty();
+    left.add(400_000);
+    assertThat(memory.admit("light", MemoryUse.PRODUCERS, 1_000)).isPresent();
+    left.release();
+    assertThat(memory.admit("heavy", MemoryUse.PRODUCERS, 300_000)).isEmpty();
+  }
+
   @Test
   void ownersThatHoldLittleAreBoundedTogether() {
     budget.pin("greedy", 500);

@@ -64,6 +64,11 @@ public final class CoordinatorReply<R, T>
   }
 
   @Override
+  public void awaitsOthers() {
+    client.awaitsOthers();
+  }
+
+  @Override
   public void send(R response) {
     deliver(response, answer);
   }

@@ -182,6 +182,7 @@ final class ClassicMember {
   /** Only called by {@link GroupMembers}, which counts pending joins. */
   void awaitJoin(ResponseCallback<JoinGroupResult> reply) {
     join = reply;
+    reply.awaitsOthers();
   }
 
   /**
@@ -205,6 +206,7 @@ final class ClassicMember {
 
   void awaitSync(ResponseCallback<SyncGroupResult> reply, boolean skips) {
     sync = reply;
+    reply.awaitsOthers();
     skipsInterim = skips;
   }
 

@@ -71,23 +71,37 @@ public final class JoinGroupHandler implements RequestHandler<JoinGroupRequestDa
             dynamic && version >= FIRST_VERSION_WITH_MEMBER_ID_REQUIRED,
             version >= FIRST_VERSION_WITH_SKIPPED_ASSIGNMENT,
             request.reason(),
-            // The leader's response is as large as the group, so it is built in the turn of its
-            // client.
-            new CoordinatorReply<JoinGroupResult, Supplier<ApiMessage>>(
-                answer -> {
-                  reply.hold(answer.heapBytes());
-                  if (dynamic && answer.error() == ErrorCode.NONE) {
-                    connections.update(context.connection(), request.groupId(), answer.memberId());
-                  }
-                  return () -> answer(answer, version);
-                },
-                refusal ->
-                    () ->
-                        answer(
-                            JoinGroupResult.refusal(JoinGroup.UNKNOWN_MEMBER_ID, refusal.error()),
-                            version),
-                reply::sendLazily,
-                reply)));
+            callback(
+                new WaitingReply(
+                    context.connection(), reply, () -> refusal(ErrorCode.NOT_COORDINATOR, version)),
+                dynamic,
+                MemberConnections.mayRemember(request.groupId(), "") ? request.groupId() : null,
+                version)));
+  }
+
+  /**
+   * The callback can outlive the connection, so it refers neither to that nor to the request. The
+   * leader's response is as large as the group, so it is built in the turn of its client.
+   *
+   * @param groupId null if it is too long to remember
+   */
+  private CoordinatorReply<JoinGroupResult, Supplier<ApiMessage>> callback(
+      WaitingReply reply, boolean dynamic, @Nullable String groupId, short version) {
+    return new CoordinatorReply<>(
+        answer -> {
+          reply.hold(answer.heapBytes());
+          if (dynamic && answer.error() == ErrorCode.NONE) {
+            connections.joined(reply, groupId, answer.memberId());
+          }
+          return () -> answer(answer, version);
+        },
+        refusal -> () -> refusal(refusal.error(), version),
+        reply::sendLazily,
+        reply);
+  }
+
+  private static JoinGroupResponseData refusal(ErrorCode error, short version) {
+    return answer(JoinGroupResult.refusal(JoinGroup.UNKNOWN_MEMBER_ID, error), version);
   }
 
   private static void check(JoinGroupRequestData request) {

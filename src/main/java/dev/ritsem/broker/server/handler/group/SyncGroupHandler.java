@@ -41,8 +41,13 @@ public final class SyncGroupHandler implements RequestHandler<SyncGroupRequestDa
   }
 
   @Override
-  public void handle(SyncGroupRequestData request, RequestContext context, Reply reply) {
+  public void handle(SyncGroupRequestData request, RequestContext context, Reply client) {
     check(request, context);
+    Reply reply =
+        new WaitingReply(
+            context.connection(),
+            client,
+            () -> answer(SyncGroupResult.refusal(ErrorCode.NOT_COORDINATOR)));
     groups.tell(
         new SyncGroup(
             request.groupId(),
@@ -86,6 +91,11 @@ public final class SyncGroupHandler implements RequestHandler<SyncGroupRequestDa
     @Override
     public void hold(long bytes) {
       lazily.hold(bytes);
+    }
+
+    @Override
+    public void awaitsOthers() {
+      lazily.awaitsOthers();
     }
 
     @Override

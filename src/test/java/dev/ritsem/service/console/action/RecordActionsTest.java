@@ -134,7 +134,7 @@ class RecordActionsTest {
     serve(Compression.gzip().build(), MB, 40);
     response.completeExceptionally(new TimeoutException());
 
-    assertThat(Allocations.bytesOf(() -> resend(39))).isLessThan(10 * MB);
+    assertThat(Allocations.bytesOf(() -> resend(39).isDone())).isLessThan(10 * MB);
   }
 
   @ParameterizedTest

@@ -53,7 +53,7 @@ public final class LocalUserCall implements Connection, Reply {
   }
 
   /**
-   * A call that handlers see as one of {@code account}, whoever owns the claim.
+   * A call that handlers attribute to {@code account}. The claim may have a different owner.
    *
    * @param claim is released with the response
    */

@@ -3,18 +3,17 @@ package dev.ritsem.service.console.action;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.base.limit.EqualHashes;
 import dev.ritsem.base.limit.HeapSize;
-import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.admin.MemberOutline;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -29,8 +28,6 @@ final class GroupActions {
 
   /** An offset in a reset's map and in its request, without the name of its topic. */
   private static final int OFFSET_BYTES = 200;
-
-  private static final int RETRY_S = 1;
 
   private static final String GROUP = "/api/groups/{group}";
 
@@ -92,16 +89,11 @@ final class GroupActions {
       String group, Map<TopicPartition, OffsetAndMetadata> offsets, UserCluster cluster) {
     long bytes =
         offsets.keySet().stream().mapToLong(one -> OFFSET_BYTES + HeapSize.of(one.topic())).sum();
-    SharedBudget<String>.Claim claim =
-        cluster.parts().node().memory().transients().tryPin(cluster.user().account(), bytes);
-    if (claim == null) {
-      throw HttpException.tooManyRequests(
-          "The node has no memory for these offsets at the moment.", RETRY_S);
-    }
-    // As a stage, so that the claim is also released if sending throws.
-    return CompletableFuture.completedFuture(offsets)
-        .thenCompose(all -> cluster.admin().alterConsumerGroupOffsets(group, all))
-        .whenComplete((done, failure) -> claim.release());
+    return new UserMemory(cluster.parts().node().memory())
+        .during(
+            cluster.user().account(),
+            bytes,
+            () -> cluster.admin().alterConsumerGroupOffsets(group, offsets));
   }
 
   private static CompletionStage<Outcome> removeMember(HttpCall call, UserCluster cluster) {

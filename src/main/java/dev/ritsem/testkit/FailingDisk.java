@@ -50,6 +50,10 @@ public final class FailingDisk {
     full = false;
   }
 
+  boolean hasFailed() {
+    return failed;
+  }
+
   private void checkTakes(Path path) throws IOException {
     if (failed && (where.isEmpty() || lies(path, where))) {
       throw new IOException(path + ": Input/output error (disk failure injected by the test)");

@@ -58,6 +58,10 @@ public final class Link implements AutoCloseable {
     responses.hold();
   }
 
+  boolean isCut() {
+    return requests.isHeld();
+  }
+
   /** Adds this latency in each direction, until {@link #heal}. */
   public void delay(Duration by) {
     requests.delay(by);

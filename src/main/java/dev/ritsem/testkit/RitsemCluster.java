@@ -167,13 +167,27 @@ public final class RitsemCluster implements AutoCloseable {
   }
 
   /**
-   * Creates a topic.
+   * Creates a topic, and waits until every running node knows it. While a link is cut or a disk has
+   * failed, it waits only for the creation, because some nodes may never learn of it.
    *
    * @param replicas 0 for as many as there are nodes, up to three
    */
   public void createTopic(String name, int partitions, int replicas, Map<String, String> configs) {
     int count = replicas > 0 ? replicas : Math.min(REPLICAS_MAX, plan.nodes());
     Waiting.of(admin().createTopic(new NewTopic(name, partitions, (short) count).configs(configs)));
+    if (nodes.values().stream().noneMatch(TestNode::isImpaired)) {
+      runningNodes().forEach(node -> awaitTopic(node, name));
+    }
+  }
+
+  private void awaitTopic(RitsemNode node, String name) {
+    // A client asks its bootstrap server for as long as that responds.
+    try (Admin local =
+        Admin.create(AdminSettings.create().withConnector(node.inProcess()), system)) {
+      Waiting.until(
+          "node %s did not learn of topic %s".formatted(node.nodeId(), name),
+          () -> local.describeTopics(List.of(name)).thenApply(found -> found.stream().findAny()));
+    }
   }
 
   /**

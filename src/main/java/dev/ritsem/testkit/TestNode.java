@@ -75,6 +75,11 @@ final class TestNode implements AutoCloseable {
     return link;
   }
 
+  /** Whether a link is cut or the disk has failed. */
+  boolean isImpaired() {
+    return disk.hasFailed() || links.values().stream().anyMatch(Link::isCut);
+  }
+
   void heal() {
     links.values().forEach(Link::heal);
     disk.repair();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
+import dev.ritsem.client.Connector;
 import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.testkit.Link.Kind;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -56,6 +58,29 @@ class FaultsTest {
       send(producer, topic, 100);
       assertThat(cluster.runningNodes()).hasSize(3);
       assertThat(latest(cluster.admin(), topic)).isEqualTo(300);
+    }
+  }
+
+  @Test
+  @RitsemTest(nodes = 4)
+  void aNewTopicIsAwaitedAtASlowNodeButNotAtOneThatIsCutOff(RitsemCluster cluster)
+      throws Exception {
+    // Node 4 is no voter, so the controller does not wait for it.
+    cluster.link(4, Kind.CONTROL).delay(Duration.ofMillis(500));
+    String slow = cluster.createTopic(1);
+    assertThat(topicsAt(cluster, 4)).contains(slow);
+
+    cluster.link(4, Kind.CONTROL).cut();
+    String cut = cluster.createTopic(1);
+    assertThat(topicsAt(cluster, 4)).doesNotContain(cut);
+  }
+
+  private static List<String> topicsAt(RitsemCluster cluster, int node) throws Exception {
+    Connector connector = cluster.runningNodes().get(node - 1).inProcess();
+    try (Admin admin = Admin.create(AdminSettings.create().withConnector(connector))) {
+      return admin.listTopics().toCompletableFuture().get().stream()
+          .map(TopicListing::name)
+          .toList();
     }
   }
 

@@ -56,6 +56,11 @@ public record OpenState(
         false, recoveryPoint, logStartOffset, highWatermark, manifest, leaderEpochMax);
   }
 
+  /** Whether the journal knows that the replica has been a leader or a follower. */
+  public boolean hasHadRole() {
+    return leaderEpochMax != Integer.MAX_VALUE;
+  }
+
   /** Damage below this offset is never the torn end of an interrupted write. */
   public long flushedOffset() {
     return Math.max(recoveryPoint, manifest.flushedOffset());

@@ -526,14 +526,12 @@ public final class LogLoader {
   }
 
   /**
-   * Whether this is the first start on a log of Kafka that is not compacted now. A gap between its
-   * segments can come from an earlier policy or from a power loss, so it counts as damage.
+   * Whether this is the first start on a log of Kafka that is not compacted now, or on one whose
+   * author is unknown. A gap between its segments can come from Kafka's compaction or from a power
+   * loss, so it counts as damage.
    */
   private boolean isUnmarkedTakeover() throws IOException {
-    return takeoverOffset == 0
-        && !config.compacts()
-        && state.manifest().epochs().isEmpty()
-        && isKafkas();
+    return takeoverOffset == 0 && state.manifest().epochs().isEmpty() && mayBeKafkas();
   }
 
   private void keepGapBefore(long baseOffset) throws IOException {
@@ -591,11 +589,18 @@ public final class LogLoader {
   }
 
   private boolean endsWithGapOfKafka(Segment segment, PartitionFiles files) throws IOException {
-    return isKafkas() && SegmentTail.hasGap(segment, files.hasIndexes(segment.baseOffset()));
+    return mayBeKafkas() && SegmentTail.hasGap(segment, files.hasIndexes(segment.baseOffset()));
   }
 
   private boolean isKafkas() throws IOException {
     return StoredTopicId.read(disk, directory).filter(StoredTopicId::isKafkas).isPresent();
+  }
+
+  /** A power loss can take the topic id from a new log of ours too, but not its replica's role. */
+  private boolean mayBeKafkas() throws IOException {
+    return StoredTopicId.read(disk, directory)
+        .map(StoredTopicId::isKafkas)
+        .orElse(!state.hasHadRole());
   }
 
   private KnownEpochs knownEpochs() {

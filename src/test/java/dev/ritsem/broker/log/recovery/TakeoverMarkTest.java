@@ -8,6 +8,7 @@ import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.TestBatches;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.LogFileNames;
+import dev.ritsem.broker.log.manifest.LogManifest;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.repair.DamageDiscard;
 import dev.ritsem.broker.log.repair.LogRepair;
@@ -125,6 +126,30 @@ class TakeoverMarkTest extends LogFixture {
     assertThat(new CommittedLogReader(log.view()).read(1_000).committed)
         .extracting(LogRecord::offset)
         .containsExactly(0L, 10L, 20L);
+  }
+
+  @Test
+  void withoutATopicIdTheGapsOfACompactedLogAreDamage() {
+    writeAsKafka(0, 10, 20);
+    disk.put(DIRECTORY.resolve(LogFileNames.PARTITION_METADATA), new byte[0]);
+
+    log = open(OpenState.UNKNOWN);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(21);
+    assertThat(log.integrity().damage())
+        .containsExactly(new OffsetRange(1, 10), new OffsetRange(11, 20));
+  }
+
+  @Test
+  void aGapEndsANewLogOfRitsemThatHasLostItsTopicId() {
+    writeAsKafka(0, 10);
+    stopCompacting();
+    disk.put(DIRECTORY.resolve(LogFileNames.PARTITION_METADATA), new byte[0]);
+
+    log = open(OpenState.UNKNOWN.with(LogManifest.EMPTY, 0));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(1);
+    assertThat(log.integrity().damage()).isEmpty();
   }
 
   @Test

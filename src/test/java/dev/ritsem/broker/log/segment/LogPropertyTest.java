@@ -19,7 +19,9 @@ import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.disk.LogIoException;
+import dev.ritsem.broker.log.manifest.LogManifest;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.manifest.PartitionMetadataFile;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
@@ -390,7 +392,9 @@ class LogPropertyTest {
               checkpoint.recoveryPoint(),
               checkpoint.logStartOffset(),
               checkpoint.highWatermark());
-      log = open(state);
+      // A replica journals its role before it appends. Only a log without a topic ID needs that.
+      boolean hasTopicId = PartitionMetadataFile.read(disk, DIRECTORY).isPresent();
+      log = open(hasTopicId ? state : state.with(LogManifest.EMPTY, leaderEpoch));
       truncateAtDamage(how);
       adopt(flushed, !orderly && (how.equals("crash") || how.equals("corrupt")));
     }

@@ -45,8 +45,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * serves every record, or refuses a log with old messages before it has changed a byte. The gaps
  * that Kafka's compaction has left between segments are no damage, even after the journal is lost,
  * whatever the age of the checkpoints, and wherever a crash interrupts the first start. If the
- * topic is no longer compacted, those above the recovery point are damage, and accepting their loss
- * costs no record.
+ * topic is no longer compacted, or the file that shows the log to be Kafka's is lost, those above
+ * the recovery point are damage, and accepting their loss costs no record.
  */
 public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulationTest.Outcome> {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(1, 2), "orders", 0);
@@ -139,7 +139,7 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
   private static Log acceptLoss(Log damaged, KafkaLog kafka, OpenState state) {
     verify(damaged);
     assertThat(damaged.integrity().damage())
-        .as("the damage of a log that is no longer compacted")
+        .as("the damage of a log with doubtful gaps")
         .isSubsetOf(kafka.gaps)
         .containsAll(kafka.gaps.stream().filter(gap -> gap.to() > state.recoveryPoint()).toList());
     new LogRepair.Patch(new DamageDiscard(damaged).of(SegmentPatch.forDamageOf(damaged)))
@@ -218,6 +218,7 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     private final boolean stoppedCleanly;
     private final boolean isCompacted;
     private final boolean wasCompacted;
+    private final boolean hasTopicId;
     private boolean hasGaps;
 
     /** Those between the segments that Kafka's own recovery keeps. */
@@ -241,10 +242,13 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
       this.isCompacted = random.nextBoolean();
       this.wasCompacted = isCompacted || random.nextBoolean();
       disk.createDirectories(PARTITION);
-      AtomicFile.replaceDurably(
-          disk,
-          PARTITION.resolve(LogFileNames.PARTITION_METADATA),
-          "version: 0\ntopic_id: " + ID.topicId());
+      this.hasTopicId = random.nextInt(3) > 0;
+      if (hasTopicId || random.nextBoolean()) {
+        AtomicFile.replaceDurably(
+            disk,
+            PARTITION.resolve(LogFileNames.PARTITION_METADATA),
+            hasTopicId ? "version: 0\ntopic_id: " + ID.topicId() : "version: 0\nto");
+      }
       for (int left = random.nextInt(SEGMENTS_MAX); left >= 0; left--) {
         boolean isTorn = !stoppedCleanly && random.nextInt(left == 0 ? 2 : 4) == 0;
         writeSegment(isTorn, wasCompacted && left > 0 && !isTorn && random.nextBoolean());
@@ -312,7 +316,7 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
     }
 
     boolean hasDoubtfulGaps() {
-      return !isCompacted && !gaps.isEmpty();
+      return !(isCompacted && hasTopicId) && !gaps.isEmpty();
     }
 
     Outcome served() {

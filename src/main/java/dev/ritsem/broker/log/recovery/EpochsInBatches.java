@@ -1,5 +1,6 @@
 package dev.ritsem.broker.log.recovery;
 
+import dev.ritsem.base.OffsetRange;
 import dev.ritsem.broker.log.damage.DamageMap;
 import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.epoch.KnownEpochs;
@@ -35,8 +36,8 @@ final class EpochsInBatches {
   }
 
   /**
-   * Whether the batches at the beginning and at the end of each epoch are of that epoch. Reads two
-   * headers per epoch; if compaction has removed them, the entry is accepted.
+   * Whether the first and the last intact batch of each epoch are of that epoch. Reads two headers
+   * per epoch; if compaction has removed them, the entry is accepted.
    */
   boolean confirm(LeaderEpochs epochs) throws IOException {
     List<Entry> entries = epochs.entries();
@@ -48,11 +49,28 @@ final class EpochsInBatches {
       boolean mayBeginWithinBatch = i == 0 || start == fromOffset;
       if (start < end
           && !(confirms(entry.epoch(), start, end, mayBeginWithinBatch)
-              && confirms(entry.epoch(), end - 1, end, /* mayBeginWithinBatch= */ true))) {
+              && confirms(
+                  entry.epoch(), lastIntact(start, end), end, /* mayBeginWithinBatch= */ true))) {
         return false;
       }
     }
     return true;
+  }
+
+  /** The last offset of a range that is not known to be damaged, or else its first. */
+  private long lastIntact(long start, long end) {
+    long offset = end - 1;
+    for (int i = floor(offset); i >= 0 && offset > start; i--) {
+      List<Damage> damage = segments.get(i).health().damage();
+      for (int j = damage.size() - 1; j >= 0; j--) {
+        OffsetRange damaged = damage.get(j).offsets();
+        offset = damaged.contains(offset) ? damaged.from() - 1 : offset;
+      }
+      if (offset >= segments.get(i).baseOffset()) {
+        break;
+      }
+    }
+    return Math.max(start, offset);
   }
 
   /** Reads the batch with an offset, or the next one before the end. */

@@ -46,6 +46,30 @@ class EpochsInBatchesTest extends LogFixture {
   }
 
   @Test
+  void damageAtTheEndOfTheLogConfirmsNoStaleCheckpoint() throws IOException {
+    for (int epoch : EPOCHS) {
+      log.appendAsLeader(TestBatches.of(NOW_MS, "a"), epoch);
+    }
+    for (int segment = 0; segment < 2; segment++) {
+      log.roll();
+      log.appendAsLeader(TestBatches.of(NOW_MS, "a"), 2);
+    }
+    disk.killProcess();
+    for (int offset = EPOCHS.length; offset < EPOCHS.length + 2; offset++) {
+      disk.put(LogFileNames.file(DIRECTORY, offset, LogFileNames.LOG), new byte[7]);
+    }
+    AtomicFile.replace(
+        disk,
+        DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS),
+        LeaderEpochFile.text(LeaderEpochs.NONE.with(0, 0)));
+
+    log = open(new OpenState(false, 3, 0, EPOCHS.length + 2));
+
+    assertThat(log.integrity().damage()).isNotEmpty();
+    assertThat(log.view().epochAt(3)).isEqualTo(2);
+  }
+
+  @Test
   void theBatchesCorrectACheckpointThatLetsAnEpochBeginTooLate() throws IOException {
     for (int epoch : EPOCHS) {
       log.appendAsLeader(TestBatches.of(NOW_MS, "a"), epoch);

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -400,7 +401,7 @@ class LogPropertyTest {
     }
 
     /** There is no other replica to repair the log from. */
-    private void truncateAtDamage(String how) {
+    private void truncateAtDamage(String how) throws IOException {
       List<OffsetRange> damage =
           log.published().segments().stream()
               .flatMap(segment -> segment.health().damage().stream())
@@ -411,9 +412,28 @@ class LogPropertyTest {
       }
       if (!how.equals("corrupt")) {
         assertThat(how).isEqualTo("crash");
-        assertThat(damage).allMatch(range -> range.to() <= checkpoint.highWatermark());
+        for (Segment segment : log.published().segments()) {
+          ByteBuffer bytes = ByteBuffer.wrap(disk.content(segment.file().path()));
+          assertThat(segment.health().damage())
+              .allMatch(
+                  one ->
+                      one.offsets().to() <= checkpoint.highWatermark()
+                          || hasBatchThatLooksCommitted(bytes, one));
+        }
       }
       log.truncateTo(damage.get(0).from());
+    }
+
+    /** A zeroed sector that ends within a header leaves a valid batch with a lower base offset. */
+    private boolean hasBatchThatLooksCommitted(ByteBuffer bytes, Damage damage) {
+      return IntStream.range(damage.position(), damage.endPosition())
+          .filter(at -> RecordBatch.fits(bytes, at))
+          .mapToObj(at -> RecordBatch.at(bytes, at))
+          .filter(RecordBatch::hasValidCrc)
+          .anyMatch(
+              batch ->
+                  Math.max(batch.baseOffset(), damage.offsets().from())
+                      < checkpoint.highWatermark());
     }
 
     /** After a restart the log may have fewer records, but all flushed ones. */

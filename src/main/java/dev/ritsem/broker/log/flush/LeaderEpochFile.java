@@ -86,6 +86,7 @@ public final class LeaderEpochFile {
       try {
         if (!extendInPlace(changed)) {
           AtomicFile.replace(disk, file, text(changed));
+          flusher.nameAdded();
         }
       } catch (IOException e) {
         throw new LogIoException("write", file, e);

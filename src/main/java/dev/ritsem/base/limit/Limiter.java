@@ -19,6 +19,12 @@ import java.util.concurrent.Executor;
  * @param <K> the owners
  */
 public final class Limiter<K> {
+  /** The reserve is this part of a limit, and comes on top of it. */
+  private static final int RESERVE_PART = 4;
+
+  /** An owner may hold this part of what is left of the reserve, rounded up. */
+  private static final int REST_PART = 32;
+
   /** Contains no zeros. Guarded by this, like all fields. */
   private final Map<K, Long> held = new HashMap<>();
 
@@ -36,6 +42,29 @@ public final class Limiter<K> {
     }
     acquire(owner, amount);
     return true;
+  }
+
+  /**
+   * Like {@link #tryAcquire}, for owners that may collude. Beyond the total limit, owners that hold
+   * little share a reserve of a quarter of it. Each gets less than the one before, so with a limit
+   * of hundreds it takes dozens of them to shut another out.
+   */
+  public synchronized boolean tryAcquireWithReserve(
+      K owner, long amount, long limit, long ownerLimit) {
+    boolean hasRoom = hasRoomWithReserve(owner, amount, limit, ownerLimit);
+    if (hasRoom) {
+      acquire(owner, amount);
+    }
+    return hasRoom;
+  }
+
+  /** Whether {@link #tryAcquireWithReserve} would succeed now. */
+  public synchronized boolean hasRoomWithReserve(
+      K owner, long amount, long limit, long ownerLimit) {
+    long wanted = heldBy(owner) + amount;
+    long rest = limit / RESERVE_PART - Math.max(0, total - limit);
+    return wanted <= ownerLimit
+        && (total + amount <= limit || wanted <= (rest + REST_PART - 1) / REST_PART);
   }
 
   /** Acquires an amount regardless of any limit. */

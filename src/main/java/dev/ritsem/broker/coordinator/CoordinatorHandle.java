@@ -47,7 +47,7 @@ final class CoordinatorHandle {
 
   /** Reserves a place in the queue; false if it is full. */
   boolean enter(String account) {
-    return waiting.tryAcquire(account, 1, TOTAL_MAX, REQUESTS_MAX);
+    return waiting.tryAcquireWithReserve(account, 1, TOTAL_MAX, REQUESTS_MAX);
   }
 
   void leave(String account) {

@@ -21,7 +21,7 @@ public final class UserLimit implements PendingWork {
 
   /**
    * @param what in the plural, for messages
-   * @param max of all users together
+   * @param max of all users together; those who hold few share a reserve beyond it
    */
   public UserLimit(String what, int max, int ofUserMax) {
     this.what = what;
@@ -35,7 +35,7 @@ public final class UserLimit implements PendingWork {
    * @throws HttpException if the user or this node has as many as allowed
    */
   public void checkRoom(String user) {
-    if (held.heldBy(user) >= ofUserMax || held.total() >= max) {
+    if (!held.hasRoomWithReserve(user, 1, max, ofUserMax)) {
       throw refusal(user);
     }
   }
@@ -46,7 +46,7 @@ public final class UserLimit implements PendingWork {
    * @throws HttpException if the user or this node has as many as allowed
    */
   public void add(String user) {
-    if (!held.tryAcquire(user, 1, max, ofUserMax)) {
+    if (!held.tryAcquireWithReserve(user, 1, max, ofUserMax)) {
       throw refusal(user);
     }
   }

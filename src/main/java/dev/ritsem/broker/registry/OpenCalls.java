@@ -40,7 +40,7 @@ final class OpenCalls {
 
   /** Begins a call. False if there is no memory for it; then it does not end either. */
   boolean begin(Object user, RegistryCall call) {
-    return bytes.tryAcquire(user, sizeOf(call), bytesMax, bytesMax / 2);
+    return bytes.tryAcquireWithReserve(user, sizeOf(call), bytesMax, bytesMax / 2);
   }
 
   void end(Object user, RegistryCall call) {

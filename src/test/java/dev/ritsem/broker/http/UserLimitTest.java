@@ -2,6 +2,7 @@ package dev.ritsem.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,24 @@ class UserLimitTest {
     assertThatThrownBy(() -> limit.checkRoom("eve")).hasMessageContaining("try another");
     limit.remove("ada");
     limit.checkRoom("ada");
+  }
+
+  @Test
+  void thirtyUsersWhoTakeAllThatTheyGetLeaveRoomForAnother() {
+    UserLimit limit = new UserLimit("event streams", 200, 50);
+    int granted = 0;
+    for (int user = 0; user < 30; user++) {
+      String name = "greedy-" + user;
+      while (catchThrowable(() -> limit.add(name)) == null) {
+        granted++;
+      }
+    }
+
+    limit.checkRoom("ada");
+    limit.add("ada");
+
+    assertThat(granted).isBetween(200, 249);
+    assertThatThrownBy(() -> limit.checkRoom("greedy-5")).hasMessageContaining("try another");
   }
 
   @Test

@@ -28,6 +28,18 @@ class OpenCallsTest {
   }
 
   @Test
+  void twoUsersLeaveRoomForASmallCall() {
+    OpenCalls calls = new OpenCalls(10_000_000);
+    for (int i = 0; i < 1_000; i++) {
+      calls.begin("ada", SMALL);
+      calls.begin("bob", SMALL);
+    }
+
+    assertThat(calls.begin("ada", SMALL)).isFalse();
+    assertThat(calls.begin("eve", SMALL)).isTrue();
+  }
+
+  @Test
   void valuesAndParametersCountLikeTheBody() {
     OpenCalls calls = new OpenCalls(200_000);
 

@@ -104,7 +104,7 @@ public final class ShareGroupStates {
     long bytes =
         Math.min(PENDING_BYTES_MAX / 4, keys.size() * (RESULT_BYTES + requestBytes(groupId)));
     boolean isAdmitted =
-        pending.tryAcquire(account, bytes, PENDING_BYTES_MAX, PENDING_BYTES_MAX / 4);
+        pending.tryAcquireWithReserve(account, bytes, PENDING_BYTES_MAX, PENDING_BYTES_MAX / 4);
     return forEach(
             keys,
             key ->

@@ -193,7 +193,7 @@ public final class TopicPatterns implements TopicMatcher {
     long size = HeapSize.of(groupId) + matches.stream().mapToLong(TopicPatterns::bytesOf).sum();
     long bytes = Math.min(ofAccountMax, size);
     CompletableFuture<Void> taken = new CompletableFuture<>();
-    boolean fits = results.tryAcquire(account, bytes, resultBytesMax, ofAccountMax);
+    boolean fits = results.tryAcquireWithReserve(account, bytes, resultBytesMax, ofAccountMax);
     if (fits) {
       Callbacks.onSuccess(taken, () -> results.release(account, bytes));
     }

@@ -141,7 +141,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     this.channel = channel;
     this.remoteAddress = addressOf(channel.remoteAddress());
     this.network = ClientNetwork.of(((InetSocketAddress) channel.remoteAddress()).getAddress());
-    this.memory = new ConnectionMemory(parts.memory(), network);
+    this.memory = new ConnectionMemory(parts.memory());
     this.connection =
         new FrameConnection(
             channel.eventLoop(),
@@ -253,7 +253,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         "connections, pending requests and unread responses exceed the memory budget, and"
             + " this client uses the most";
     memory.ofKnown(owner, parts.known().claim(account, CONNECTION_BYTES, () -> evict(reason)));
-    memory.evictIfStuck(this::evict);
+    memory.evictIfUnfair(this::evict);
     memory.countFilesIn(parts.filesOf(account, this::evict));
     if (!listener.isPlaintext()) {
       events().count(Event.AUTHENTICATED);

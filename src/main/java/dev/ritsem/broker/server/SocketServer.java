@@ -288,7 +288,7 @@ public final class SocketServer {
             .get(0)
             .eventLoop()
             .scheduleWithFixedDelay(
-                PeriodicTask.of("evict stuck requests", parts.memory()::evictStuck),
+                PeriodicTask.of("enforce fair shares", parts.memory()::enforceFairShares),
                 SWEEP_MS,
                 SWEEP_MS,
                 TimeUnit.MILLISECONDS));

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * requests, responses that the client does not read, and those that wait for earlier ones are a
  * claim of a {@link SharedBudget}: without room the connection is closed. Requests are in the
  * owner's share of the {@link RequestMemory}: without room the connection has to wait. Those of a
- * client that has yet to authenticate belong to the claim too, so that it neither waits for other
- * clients nor delays them.
+ * client that has yet to authenticate belong to the claim instead, so that it neither waits for
+ * other clients nor delays them.
  *
  * <p>Used on the connection's event loop only.
  */
@@ -40,11 +40,13 @@ public final class ConnectionMemory {
   /** Holds the complete requests instead of the share; null as long as they are in that. */
   private SharedBudget<String>.@Nullable Claim moved;
 
-  /** Null unless the connection is closed if its requests are stuck. */
-  private StuckRequests.@Nullable Holder stuck;
+  /** Null unless the connection may be closed for the fair shares of others. */
+  private RequestGrants.@Nullable Holder holder;
 
   private final RequestMemory requests;
-  private Share share;
+
+  /** Null until the client is known. */
+  private @Nullable Share share;
 
   /** Whether the client has yet to authenticate. */
   private boolean anonymous = true;
@@ -53,7 +55,6 @@ public final class ConnectionMemory {
   private boolean waits = true;
 
   private long requestBytes;
-  private long answeredBytes;
 
   /** The part of them that belongs to an incomplete frame. */
   private long incompleteBytes;
@@ -69,17 +70,13 @@ public final class ConnectionMemory {
   private long backlogBytes;
   private boolean ended;
 
-  /**
-   * @param owner of the requests, for the time being
-   */
-  public ConnectionMemory(RequestMemory requests, Object owner) {
+  public ConnectionMemory(RequestMemory requests) {
     this.requests = requests;
-    this.share = requests.join(owner);
   }
 
   /** For connections that this node has made. */
   static ConnectionMemory unlimited() {
-    ConnectionMemory memory = new ConnectionMemory(UNLIMITED, UNLIMITED);
+    ConnectionMemory memory = new ConnectionMemory(UNLIMITED);
     memory.neverWait();
     return memory;
   }
@@ -95,51 +92,48 @@ public final class ConnectionMemory {
   }
 
   /**
-   * The client is known.
+   * The client is known. Called once.
    *
    * @param held as above
    */
   public void ofKnown(Object owner, SharedBudget<String>.Claim held) {
     anonymous = false;
     replaceClaim(held);
-    if (!ended && !share.belongsTo(owner)) {
-      Share next = requests.join(owner);
-      next.countIncomplete(incompleteBytes);
-      next.reserve(requestBytes);
-      share.countIncomplete(-incompleteBytes);
-      share.release(requestBytes);
-      share.leave();
-      share = next;
+    if (!ended) {
+      share = requests.join(owner);
+      share.countIncomplete(incompleteBytes);
+      share.reserve(requestBytes);
+      requests.countUnauthenticated(-requestBytes);
     }
   }
 
   /**
-   * The known client loses the connection if its requests are stuck while others starve.
+   * The known client may lose the connection if it exceeds its fair share while others starve.
    *
    * @param evict gets the reason, on any thread
    */
-  public void evictIfStuck(Consumer<String> evict) {
-    if (!ended) {
-      stuck = share.holder(evict);
-      stuck.holds(requestBytes, answeredBytes);
+  public void evictIfUnfair(Consumer<String> evict) {
+    if (!ended && share != null) {
+      holder = share.holder(evict);
+      holder.holds(requestBytes);
     }
   }
 
   private void neverEvict() {
-    if (stuck != null) {
-      stuck.remove();
-      stuck = null;
+    if (holder != null) {
+      holder.remove();
+      holder = null;
     }
   }
 
   /**
    * Counts the files that responses keep open from now on.
    *
-   * @param holder is released when the connection has ended
+   * @param counted is released when the connection has ended
    */
-  public void countFilesIn(HeldFiles.Holder holder) {
+  public void countFilesIn(HeldFiles.Holder counted) {
     if (!ended) {
-      files = holder;
+      files = counted;
     }
   }
 
@@ -198,7 +192,6 @@ public final class ConnectionMemory {
 
   public void release(long less) {
     if (moved == null) {
-      answeredBytes += less;
       releaseInShare(less);
     } else {
       moved.add(-less);
@@ -207,7 +200,6 @@ public final class ConnectionMemory {
 
   private void reserveInShare(long more) {
     changeRequests(more);
-    share.reserve(more);
     if (more > FREE_EXCESS_BYTES && isShort()) {
       changeExcess(more);
     }
@@ -215,7 +207,6 @@ public final class ConnectionMemory {
 
   private void releaseInShare(long less) {
     changeRequests(-less);
-    share.release(less);
     changeExcess(-Math.min(less, excessBytes));
   }
 
@@ -227,23 +218,35 @@ public final class ConnectionMemory {
   }
 
   void reserveIncomplete(long more) {
-    incompleteBytes += more;
-    share.countIncomplete(more);
+    changeIncomplete(more);
     reserveInShare(more);
   }
 
   /** The frame is complete, or given up. */
   void releaseIncomplete() {
     long less = incompleteBytes;
-    incompleteBytes = 0;
-    share.countIncomplete(-less);
+    changeIncomplete(-less);
     releaseInShare(less);
+  }
+
+  private void changeIncomplete(long more) {
+    incompleteBytes += more;
+    if (share != null) {
+      share.countIncomplete(more);
+    }
   }
 
   private void changeRequests(long more) {
     requestBytes += more;
-    if (stuck != null) {
-      stuck.holds(requestBytes, answeredBytes);
+    if (holder != null) {
+      holder.holds(requestBytes);
+    }
+    if (share == null) {
+      requests.countUnauthenticated(more);
+    } else if (more > 0) {
+      share.reserve(more);
+    } else {
+      share.release(-more);
     }
     if (claim != null && anonymous) {
       claim.add(more);
@@ -314,24 +317,33 @@ public final class ConnectionMemory {
 
   /** Whether a frame should get no more memory than it needs at once. */
   boolean isShort() {
-    return waits && !anonymous && !share.hasRoom();
+    return waits && share != null && !share.hasRoom();
   }
 
   /** Whether the owner's requests, with so many more bytes, would leave too little for others. */
   public boolean crowdsOutOthers(long more) {
-    return waits && !anonymous && share.crowdsOutOthers(more);
+    return waits && share != null && share.crowdsOutOthers(more);
   }
 
-  boolean mayRead(Paused connection, boolean midFrame) {
-    return !waits || anonymous || share.mayRead(connection, midFrame);
+  /** Whether so many more bytes may be reserved for what was read, without {@link #mayRead}. */
+  boolean hasSlack(long more) {
+    return !waits || requests.hasSlack(more);
+  }
+
+  boolean mayRead(Paused connection, boolean midFrame, long more) {
+    return !waits || share == null || share.mayRead(connection, midFrame, more);
   }
 
   void forget(Paused connection) {
-    share.forget(connection);
+    if (share != null) {
+      share.forget(connection);
+    }
   }
 
   void frameEnded(Paused connection) {
-    share.frameEnded(connection);
+    if (share != null) {
+      share.frameEnded(connection);
+    }
   }
 
   /** The connection is closed. Requests that are still pending release their bytes later. */
@@ -340,7 +352,9 @@ public final class ConnectionMemory {
       ended = true;
       neverEvict();
       releaseFiles();
-      share.leave();
+      if (share != null) {
+        share.leave();
+      }
       if (claim != null) {
         claim.release();
       }

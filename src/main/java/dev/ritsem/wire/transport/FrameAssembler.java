@@ -30,6 +30,12 @@ public final class FrameAssembler {
      * Whether another frame is welcome now. If not, {@link FrameAssembler#resume} is called later.
      */
     boolean wantsFrames();
+
+    /**
+     * Whether so many more bytes may be reserved. If not, {@link FrameAssembler#resume} is called
+     * later.
+     */
+    boolean hasMemory(int more);
   }
 
   /** A frame whose length is not allowed, or not at present. */
@@ -88,7 +94,7 @@ public final class FrameAssembler {
   /** How much the next read of an unknown frame takes. */
   private int readBytes = READ_BYTES_MIN;
 
-  /** Bytes that have been read, begin with a length, and wait until frames are welcome again. */
+  /** Bytes that have been read, and wait for memory or until frames are welcome again. */
   private @Nullable ByteBuf backlog;
 
   /** The frame that is being assembled, without its length; else null. */
@@ -130,7 +136,7 @@ public final class FrameAssembler {
 
   /** The buffer into which the socket is read next; one reference goes to the reader. */
   ByteBuf bufferForReading(ByteBufAllocator allocator) {
-    if (partial == null) {
+    if (partial == null || backlog != null || !mayFill(partial)) {
       return allocator.directBuffer(readBytes);
     }
     ByteBuf frame = withRoom(partial);
@@ -186,7 +192,7 @@ public final class FrameAssembler {
 
   private void cut(ByteBuf bytes) {
     while (bytes.isReadable()) {
-      if (!receiver.wantsFrames()) {
+      if (!receiver.wantsFrames() || !mayTakeFrom(bytes)) {
         backlog = bytes.retain();
         chargeBacklog();
         return;
@@ -196,7 +202,7 @@ public final class FrameAssembler {
       } else if (lengthPrefixBytes > 0 || bytes.readableBytes() < LENGTH_BYTES) {
         readLengthByte(bytes);
       } else {
-        int length = checkLength(bytes.readInt());
+        int length = bytes.readInt();
         if (bytes.readableBytes() >= length) {
           int start = bytes.readerIndex();
           bytes.skipBytes(length);
@@ -206,6 +212,28 @@ public final class FrameAssembler {
         }
       }
     }
+  }
+
+  /** Whether there is memory for the next step of {@link #cut}. Checks the length of a frame. */
+  private boolean mayTakeFrom(ByteBuf bytes) {
+    if (partial != null) {
+      return mayFill(partial);
+    }
+    int arrived = bytes.readableBytes() - LENGTH_BYTES;
+    if (lengthPrefixBytes > 0 || arrived < 0) {
+      return receiver.hasMemory(READ_BYTES_MIN);
+    }
+    int length = checkLength(bytes.getInt(bytes.readerIndex()));
+    return receiver.hasMemory(length <= arrived ? length : Math.min(length, READ_BYTES_MIN));
+  }
+
+  private boolean mayFill(ByteBuf frame) {
+    int capacity = frame.capacity();
+    return frame.isWritable() || receiver.hasMemory(growth(capacity, capacityAfter(capacity)));
+  }
+
+  private static int growth(int capacity, int larger) {
+    return DirectPool.bytesTaken(larger) - DirectPool.bytesTaken(capacity);
   }
 
   private void readLengthByte(ByteBuf bytes) {
@@ -278,7 +306,7 @@ public final class FrameAssembler {
       return frame;
     }
     int capacity = capacityAfter(frame.capacity());
-    int taken = DirectPool.bytesTaken(capacity) - DirectPool.bytesTaken(frame.capacity());
+    int taken = growth(frame.capacity(), capacity);
     checkRoom(taken);
     memory.reserveIncomplete(taken);
     ByteBuf larger = frame.alloc().directBuffer(capacity, partialLength);

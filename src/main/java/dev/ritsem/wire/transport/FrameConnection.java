@@ -256,7 +256,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
     } catch (FrameAssembler.FrameLengthException e) {
       close(String.valueOf(e.getMessage()));
     }
-    if (frames.hasBacklog() || (frames.midFrame() && !memoryAllows())) {
+    if (frames.hasBacklog() || (!ended && !memoryAllows(0))) {
       // The other reads of this turn could be as large as all before.
       readIf(false, channel());
     }
@@ -324,6 +324,11 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public boolean hasMemory(int more) {
+    return memory.hasSlack(more) || memoryAllows(more);
+  }
+
+  @Override
   public void onFrame(ByteBuf holder, int start, int length) {
     frameStartNanos = 0;
     receiver.onFrame(holder, start, length);
@@ -333,7 +338,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
 
   private void adaptReading() {
     Channel open = channel();
-    boolean wanted = !ended && !frames.hasBacklog() && wantsFrames() && memoryAllows();
+    boolean wanted = !ended && !frames.hasBacklog() && wantsFrames() && memoryAllows(0);
     readIf(wanted, open);
   }
 
@@ -351,9 +356,9 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
     open.config().setAutoRead(wanted);
   }
 
-  private boolean memoryAllows() {
+  private boolean memoryAllows(int more) {
     if (!pausedForMemory) {
-      pausedForMemory = !memory.mayRead(this, frames.midFrame());
+      pausedForMemory = !memory.mayRead(this, frames.midFrame(), more);
     }
     return !pausedForMemory;
   }

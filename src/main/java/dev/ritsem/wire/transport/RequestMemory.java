@@ -19,17 +19,25 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A share may be full of incomplete frames. To avoid a deadlock, one of its connections at a
  * time may continue until its frame is complete; if the whole memory is full, one connection of the
- * node. The next one continues only when complete requests alone leave room. So the reserved memory
- * stays below twice the sum of the limit and a frame, and the bytes that connections were reading
- * at that moment, and the reserve.
+ * node. The next one continues only when there is slack, or no responses are worth waiting for.
  *
  * <p>A huge frame on top of half of the memory could leave nothing for others, for as long as its
  * request waits. So a connection is closed if its share {@linkplain Share#crowdsOutOthers crowds
  * out the others}. Ordinary frames do not get that far: they wait for responses at three quarters.
  *
- * <p>Several owners together can fill the memory. So the first few bytes of each share also count
- * in a reserve, and a share that holds no more reads on while the reserve has room. If a small
- * owner starves all the same, {@link StuckRequests} closes connections of others.
+ * <p>Several owners together can fill the memory, so as much again is kept for those that hold
+ * little. What may be reserved depends on how much is:
+ *
+ * <ul>
+ *   <li>Up to the limit and a quarter, the <em>slack</em>, connections take the bytes that they
+ *       have read. Beyond it, no frame begins or grows without asking.
+ *   <li>Up to an eighth below twice the limit, an owner may take what {@link RequestGrants} has
+ *       granted it. If that fails, connections of others are closed.
+ *   <li>Up to twice the limit, an owner may hold a 64th of what is left.
+ * </ul>
+ *
+ * <p>Only the node's favoured connection goes further, with one frame, and not by the last step of
+ * a huge one.
  *
  * <p>Thread-safe.
  */
@@ -49,18 +57,22 @@ public final class RequestMemory {
   /** What an owner may have however small the memory is, so that ordinary frames always pass. */
   private static final long SHARE_BYTES_MIN = 8 << 20;
 
-  /** A share may have this part of the memory in the reserve, which is the part of others. */
+  /** The part of the limit by which reads that were under way, and finished frames, exceed it. */
+  private static final int SLACK_PART = 4;
+
+  /** An owner is light while it holds less than this part of what is left of twice the limit. */
   private static final int LIGHT_PART = 64;
 
-  /** Less than a huge frame has when it grows to its full length. */
-  private static final long LIGHT_BYTES_MAX = 4 << 20;
+  /** A step of more than this part of the limit must fit into the slack. Others may exceed it. */
+  private static final int LARGE_STEP_PART = 32;
 
   private final long limitBytes;
-  private final long lightBytes;
-  private final StuckRequests stuck;
+  private final long slackEndBytes;
+  private final long grantsEndBytes;
+  private final RequestGrants grants;
 
-  /** The sum of the first {@link #lightBytes} of all shares. */
-  private final AtomicLong inReserveBytes = new AtomicLong();
+  /** Of clients that have yet to authenticate. They have a budget of their own, and no share. */
+  private final AtomicLong unauthenticatedBytes = new AtomicLong();
 
   private final AtomicLong reservedBytes = new AtomicLong();
 
@@ -83,8 +95,19 @@ public final class RequestMemory {
     private final AtomicReference<@Nullable Paused> favoured = new AtomicReference<>();
     private final ConcurrentLinkedQueue<Paused> paused = new ConcurrentLinkedQueue<>();
 
+    /** Whether their step fits is not known here, so they ask after every release. They are few. */
+    private final ConcurrentLinkedQueue<Paused> pausedForLargeStep = new ConcurrentLinkedQueue<>();
+
+    /** The least that a paused connection has asked for; the limit if none is paused. */
+    private final AtomicLong leastStepBytes = new AtomicLong(limitBytes);
+
     private final AtomicInteger connections = new AtomicInteger();
-    private volatile boolean admitted;
+
+    /** The least that the owner was not allowed to hold since the last check. */
+    private final AtomicLong leastRefusedBytes = new AtomicLong(Long.MAX_VALUE);
+
+    /** The owner's fair share; 0 unless it has waited recently. */
+    private volatile long grantedBytes;
 
     private Share(Object owner) {
       this.owner = owner;
@@ -94,83 +117,83 @@ public final class RequestMemory {
      * Whether a connection may read on. If not, it is resumed later, once.
      *
      * @param midFrame whether it has a frame that is not complete
+     * @param step how many more bytes it has to reserve first
      */
-    boolean mayRead(Paused connection, boolean midFrame) {
-      if (allows(connection, midFrame)) {
+    boolean mayRead(Paused connection, boolean midFrame, long step) {
+      if (allows(connection, midFrame, step)) {
         return true;
       }
-      paused.add(connection);
+      leastRefusedBytes.accumulateAndGet(reservedBytes.get() + step, Math::min);
+      (isLarge(step) ? pausedForLargeStep : paused).add(connection);
+      leastStepBytes.accumulateAndGet(step, Math::min);
       waiting.add(this);
-      if (allows(connection, midFrame)) {
+      if (allows(connection, midFrame, step)) {
         // Memory was released, or a frame has ended, possibly before this connection was waiting.
         resumeAll();
       }
       return false;
     }
 
-    private boolean allows(Paused connection, boolean midFrame) {
-      return hasRoom() || hasReserve() || (midFrame && mayFinish(connection));
+    private boolean allows(Paused connection, boolean midFrame, long step) {
+      return (hasRoom() && (!isLarge(step) || hasSlack(step)))
+          || hasReserve(step)
+          || (midFrame && mayFinish(connection, step));
     }
 
     boolean hasRoom() {
       return reservedBytes.get() < limitBytes - RequestMemory.this.reservedBytes.get();
     }
 
-    boolean isLight() {
-      return reservedBytes.get() < lightBytes;
+    /** A grant is also a bound: else many busy owners would keep the reserve used up. */
+    private boolean hasReserve(long step) {
+      long own = reservedBytes.get() + step;
+      long all = RequestMemory.this.reservedBytes.get() + step;
+      long granted = grantedBytes;
+      boolean light = own < (2 * limitBytes - all) / LIGHT_PART;
+      return granted == 0 ? light : own < granted && (light || all < grantsEndBytes);
     }
 
-    private boolean hasReserve() {
-      return isLight()
-          && (inReserveBytes.get() < limitBytes / PART_OF_OTHERS
-              || (admitted && RequestMemory.this.reservedBytes.get() / 2 < limitBytes));
-    }
-
-    /** Whether the owner, while it is light, reads even if the reserve is used up. */
-    void admit(boolean now) {
-      admitted = now;
-      if (now) {
+    /** Connections that wait ask again, so the next check sees whether they are still refused. */
+    void grant(long bytes) {
+      grantedBytes = bytes;
+      if (bytes > 0) {
         resumeAll();
       }
+    }
+
+    long grantedBytes() {
+      return grantedBytes;
+    }
+
+    /** {@link Long#MAX_VALUE} if no connection was paused since the last call. */
+    long takeLeastRefusedBytes() {
+      return leastRefusedBytes.getAndSet(Long.MAX_VALUE);
     }
 
     long reservedBytes() {
       return reservedBytes.get();
     }
 
-    /** Whether connections wait, and not just for responses to the owner's own requests. */
-    boolean waitsForOthers() {
-      return !paused.isEmpty() && reservedBytes.get() - incompleteBytes.get() < lightBytes;
-    }
-
-    /** A connection that is closed if its requests are stuck while others starve. */
-    StuckRequests.Holder holder(Consumer<String> evict) {
-      return stuck.add(this, evict);
-    }
-
-    /** Returns what the share holds afterwards. */
-    private long change(long more) {
-      long after = reservedBytes.addAndGet(more);
-      long light = Math.min(after, lightBytes) - Math.min(after - more, lightBytes);
-      if (light != 0) {
-        inReserveBytes.addAndGet(light);
-      }
-      return after;
+    /** A connection that is closed if the owner exceeds its fair share while others starve. */
+    RequestGrants.Holder holder(Consumer<String> evict) {
+      return grants.add(this, evict);
     }
 
     /** Whether the share, with so many more bytes, would leave too little for other owners. */
     boolean crowdsOutOthers(long more) {
       return reservedBytes.get() + more
-          > Math.max(limitBytes - limitBytes / PART_OF_OTHERS, SHARE_BYTES_MIN);
+              > Math.max(limitBytes - limitBytes / PART_OF_OTHERS, SHARE_BYTES_MIN)
+          || (more > SHARE_BYTES_MIN
+              && RequestMemory.this.reservedBytes.get() + more > grantsEndBytes);
     }
 
-    private boolean mayFinish(Paused connection) {
+    private boolean mayFinish(Paused connection, long step) {
       AtomicReference<@Nullable Paused> ofNode = RequestMemory.this.favoured;
       // The node's favoured connection stays so: that of its share may be waiting for it.
-      if (ofNode.get() == connection || (!isFull() && favoured.get() == connection)) {
+      if (ofNode.get() == connection || (!isFull(step) && favoured.get() == connection)) {
         return true;
       }
-      AtomicReference<@Nullable Paused> vacant = vacantFavour();
+      AtomicReference<@Nullable Paused> vacant = vacantFavour(step);
       return vacant != null && vacant.compareAndSet(null, connection);
     }
 
@@ -178,16 +201,24 @@ public final class RequestMemory {
      * The favour that a connection can take now; null while the end of a request or frame is
      * awaited.
      */
-    private @Nullable AtomicReference<@Nullable Paused> vacantFavour() {
+    private @Nullable AtomicReference<@Nullable Paused> vacantFavour(long step) {
       if (awaitsResponses()) {
         return null;
       }
       long all = RequestMemory.this.reservedBytes.get();
-      boolean full = all >= limitBytes;
-      long incomplete = full ? RequestMemory.this.incompleteBytes.get() : incompleteBytes.get();
-      long ownComplete = full ? 0 : reservedBytes.get() - incomplete;
-      AtomicReference<@Nullable Paused> favour = full ? RequestMemory.this.favoured : favoured;
-      return favour.get() == null && ownComplete < limitBytes - (all - incomplete) ? favour : null;
+      if (isFull(step)) {
+        long complete = all - RequestMemory.this.incompleteBytes.get();
+        boolean mayGrow =
+            hasSlack(isLarge(step) ? step : 0) || complete <= limitBytes / PART_WORTH_WAITING;
+        return mayGrow && RequestMemory.this.favoured.get() == null
+            ? RequestMemory.this.favoured
+            : null;
+      }
+      long incomplete = incompleteBytes.get();
+      long ownComplete = reservedBytes.get() - incomplete;
+      return favoured.get() == null && ownComplete < limitBytes - (all - incomplete)
+          ? favoured
+          : null;
     }
 
     /**
@@ -211,7 +242,7 @@ public final class RequestMemory {
     }
 
     void reserve(long bytes) {
-      change(bytes);
+      reservedBytes.addAndGet(bytes);
       RequestMemory.this.reservedBytes.addAndGet(bytes);
     }
 
@@ -220,7 +251,7 @@ public final class RequestMemory {
         return;
       }
       long before = RequestMemory.this.reservedBytes.getAndAdd(-bytes);
-      if (change(-bytes) == 0 && connections.get() == 0) {
+      if (reservedBytes.addAndGet(-bytes) == 0 && connections.get() == 0) {
         forgetUnused(owner);
       }
       // Below the limit the favoured connections of the shares continue.
@@ -238,10 +269,7 @@ public final class RequestMemory {
     /** A connection that waits is closed. */
     void forget(Paused connection) {
       paused.remove(connection);
-    }
-
-    boolean belongsTo(Object one) {
-      return owner.equals(one);
+      pausedForLargeStep.remove(connection);
     }
 
     /** A connection of the owner has ended. Its requests may still be pending. */
@@ -260,25 +288,35 @@ public final class RequestMemory {
 
     private void resumeAll() {
       waiting.remove(this);
-      for (int left = paused.size(); left > 0; left--) {
-        Paused connection = paused.poll();
-        if (connection == null) {
-          return;
-        }
-        connection.resume();
-      }
+      leastStepBytes.set(limitBytes);
+      resume(paused);
+      resume(pausedForLargeStep);
     }
   }
 
   public RequestMemory(long limitBytes) {
-    this.limitBytes = limitBytes;
-    this.lightBytes = Math.min(limitBytes / LIGHT_PART, LIGHT_BYTES_MAX);
-    this.stuck = new StuckRequests(limitBytes);
+    // Multiples of it must not overflow.
+    this.limitBytes = Math.min(limitBytes, Long.MAX_VALUE / 4);
+    this.slackEndBytes = this.limitBytes + this.limitBytes / SLACK_PART;
+    this.grantsEndBytes = 2 * this.limitBytes - this.limitBytes / PART_OF_OTHERS;
+    this.grants = new RequestGrants(this.limitBytes);
   }
 
-  /** Makes room for small owners that starve. Called once a second, always by the same thread. */
-  public void evictStuck() {
-    stuck.check(waiting, reservedBytes.get());
+  /** Makes room for owners that wait. Called once a second, always by the same thread. */
+  public void enforceFairShares() {
+    // Well below the end of the grants, so that the room is not gone again at once.
+    long afterEvictionBytes = limitBytes + limitBytes / 2;
+    grants.check(shares.values(), afterEvictionBytes - reservedBytes.get());
+  }
+
+  /** Whether any connection may take so many bytes for what it has read already. */
+  boolean hasSlack(long more) {
+    return reservedBytes.get() + more <= slackEndBytes;
+  }
+
+  /** A client that has yet to authenticate holds more, or less if it is negative. */
+  void countUnauthenticated(long more) {
+    unauthenticatedBytes.addAndGet(more);
   }
 
   /** The share of an owner, for one more connection until {@link Share#leave}. */
@@ -296,8 +334,22 @@ public final class RequestMemory {
     shares.computeIfPresent(owner, (key, share) -> share.isUnused() ? null : share);
   }
 
-  private boolean isFull() {
-    return reservedBytes.get() >= limitBytes;
+  private boolean isFull(long step) {
+    return reservedBytes.get() >= limitBytes || (isLarge(step) && !hasSlack(step));
+  }
+
+  private boolean isLarge(long step) {
+    return step > limitBytes / LARGE_STEP_PART;
+  }
+
+  private static void resume(ConcurrentLinkedQueue<Paused> paused) {
+    for (int left = paused.size(); left > 0; left--) {
+      Paused connection = paused.poll();
+      if (connection == null) {
+        return;
+      }
+      connection.resume();
+    }
   }
 
   private static boolean ends(AtomicReference<@Nullable Paused> one, Paused connection) {
@@ -305,7 +357,7 @@ public final class RequestMemory {
   }
 
   public long reservedBytes() {
-    return reservedBytes.get();
+    return reservedBytes.get() + unauthenticatedBytes.get();
   }
 
   /**
@@ -317,9 +369,11 @@ public final class RequestMemory {
     for (Share share : waiting) {
       if (all
           || share.hasRoom()
-          || share.hasReserve()
-          || (share.incompleteBytes.get() > 0 && share.vacantFavour() != null)) {
+          || share.hasReserve(share.leastStepBytes.get())
+          || (share.incompleteBytes.get() > 0 && share.vacantFavour(0) != null)) {
         share.resumeAll();
+      } else {
+        resume(share.pausedForLargeStep);
       }
     }
   }

@@ -11,7 +11,7 @@ class RetainedBuffersTest {
   @Test
   void aFrameThatTakesAChunkOfThePoolIsChargedTheRestOfIt() {
     RequestMemory requests = new RequestMemory(Long.MAX_VALUE);
-    RetainedBuffers buffers = new RetainedBuffers(new ConnectionMemory(requests, "user"));
+    RetainedBuffers buffers = new RetainedBuffers(new ConnectionMemory(requests));
 
     Runnable release = buffers.retain(Unpooled.buffer(2_100_000), 2_100_000);
     assertThat(requests.reservedBytes()).isEqualTo((4 << 20) - 2_100_000);

@@ -23,20 +23,27 @@ class FrameConnectionTest {
   /** Whether the receiver takes frames; that of a throttled client does not for a while. */
   private boolean reading = true;
 
+  private boolean framesAreComplete;
+
   @Test
   void theFramesOfOneOwnerLeaveRoomForOthers() {
-    for (int pendingMb : new int[] {8, 60}) {
+    for (int pendingMb : new int[] {8, 20, 60}) {
       RequestMemory requests = new RequestMemory(126 << 20);
       requests.join("user").reserve(pendingMb << 20);
       EmbeddedChannel channel = accepted(requests, new SharedBudget<>(116 << 20));
 
       channel.writeInbound(Unpooled.buffer().writeInt(100 << 20));
-      for (int sentMb = 0; sentMb < 99 && channel.isOpen(); sentMb++) {
+      for (int sentMb = 0;
+          sentMb < 99 && channel.isOpen() && channel.config().isAutoRead();
+          sentMb++) {
         channel.writeInbound(Unpooled.wrappedBuffer(new byte[1 << 20]));
       }
 
       assertThat(requests.join("other").hasRoom()).isTrue();
-      assertThat(channel.isOpen()).isEqualTo(pendingMb == 8);
+      assertThat(channel.isOpen()).isEqualTo(pendingMb != 20);
+      if (pendingMb == 60) {
+        assertThat(channel.config().isAutoRead()).as("waits for the responses").isFalse();
+      }
       channel.finishAndReleaseAll();
       assertThat(requests.reservedBytes()).isEqualTo(pendingMb << 20);
     }
@@ -97,9 +104,69 @@ class FrameConnectionTest {
   }
 
   @Test
+  void hugeFramesGrowOneAtATimeWhenMemoryIsFull() {
+    RequestMemory requests = new RequestMemory(64 << 20);
+    List<EmbeddedChannel> channels = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      channels.add(accepted(requests, new SharedBudget<>(Long.MAX_VALUE)));
+      channels.get(i).writeInbound(Unpooled.buffer().writeInt(20 << 20).writeZero(5 << 20));
+    }
+    RequestMemory.Share other = requests.join("other");
+    other.countIncomplete(60 << 20);
+    other.reserve(60 << 20);
+
+    channels.forEach(channel -> channel.writeInbound(Unpooled.buffer().writeByte(1)));
+
+    assertThat(requests.reservedBytes()).isEqualTo((60 + 3 * 5 + 20) << 20);
+    assertThat(channels).allMatch(EmbeddedChannel::isOpen);
+    channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+  }
+
+  @Test
+  void aHugeFrameDoesNotTakeTheReserveOfLightOwners() {
+    RequestMemory requests = new RequestMemory(40 << 20);
+    EmbeddedChannel channel = accepted(requests, new SharedBudget<>(Long.MAX_VALUE));
+    channel.writeInbound(Unpooled.buffer().writeInt(32 << 20).writeZero(8 << 20));
+    RequestMemory.Share other = requests.join("other");
+    other.countIncomplete(50 << 20);
+    other.reserve(50 << 20);
+
+    channel.writeInbound(Unpooled.buffer().writeByte(1));
+
+    assertThat(channel.isOpen()).isFalse();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void fullMemoryEndsTheReadsOfTheTurnBetweenFrames() {
+    RequestMemory requests = new RequestMemory(2 << 20);
+    EmbeddedChannel channel = accepted(requests, new SharedBudget<>(Long.MAX_VALUE));
+    requests.join("user").reserve(1 << 20);
+    framesAreComplete = true;
+
+    channel.pipeline().fireChannelRead(Unpooled.buffer().writeInt(1).writeByte(0));
+
+    assertThat(channel.config().isAutoRead()).isFalse();
+    channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void unauthenticatedClientsTakeNoRoomFromOthers() {
+    RequestMemory requests = new RequestMemory(100);
+    ConnectionMemory memory = new ConnectionMemory(requests);
+    memory.reserveIncomplete(300);
+    assertThat(requests.join("other").hasRoom()).isTrue();
+
+    memory.ofKnown("user", new SharedBudget<String>(1_000).claim("user", 0, () -> {}));
+
+    assertThat(requests.join("other").hasRoom()).isFalse();
+    assertThat(requests.reservedBytes()).isEqualTo(300);
+  }
+
+  @Test
   void theChargeOfAHandshakeIsGivenBackInFull() {
     SharedBudget<String> budget = new SharedBudget<>(1 << 20);
-    ConnectionMemory memory = new ConnectionMemory(new RequestMemory(1 << 20), "address");
+    ConnectionMemory memory = new ConnectionMemory(new RequestMemory(1 << 20));
     memory.ofUnauthenticated(budget.claim("address", 0, () -> {}));
 
     memory.lastingObjects(30_000);
@@ -157,7 +224,7 @@ class FrameConnectionTest {
 
   private EmbeddedChannel accepted(RequestMemory requests, SharedBudget<String> budget) {
     EmbeddedChannel channel = new EmbeddedChannel();
-    ConnectionMemory memory = new ConnectionMemory(requests, "user");
+    ConnectionMemory memory = new ConnectionMemory(requests);
     FrameConnection connection =
         new FrameConnection(
             channel.eventLoop(),
@@ -327,7 +394,7 @@ class FrameConnectionTest {
 
     @Override
     public void onFrame(ByteBuf holder, int start, int length) {
-      throw new AssertionError("no frame is complete");
+      assertThat(framesAreComplete).as("a frame is complete").isTrue();
     }
 
     @Override

@@ -98,7 +98,7 @@ class FrameSenderTest {
     private boolean isEvicted;
 
     Client(String user) {
-      ConnectionMemory memory = new ConnectionMemory(new RequestMemory(Long.MAX_VALUE), user);
+      ConnectionMemory memory = new ConnectionMemory(new RequestMemory(Long.MAX_VALUE));
       memory.ofKnown(user, budget.claim(user, 0, () -> {}));
       memory.countFilesIn(files.holder(user, () -> isEvicted = true));
       sender = new FrameSender(channel, memory);

@@ -49,7 +49,11 @@ final class HttpFloods {
   /** Bodies whose parsed form is many times their size. */
   static final List<String> LARGE_BODIES =
       List.of(
-          "{}", "{'a':[" + "{},".repeat(300_000) + "{}]}", "[" + "[],".repeat(2_000_000) + "[]]");
+          "{}",
+          "{'a':[" + "{},".repeat(300_000) + "{}]}",
+          "[" + "[],".repeat(2_000_000) + "[]]",
+          // One character beyond Latin-1 doubles every copy of a string.
+          "{'records':[{'headers':[{'key':'" + "a".repeat(9_990_000) + "€'}]}]}");
 
   private HttpFloods() {}
 

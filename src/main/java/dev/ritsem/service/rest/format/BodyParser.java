@@ -4,28 +4,44 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
 import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.wire.schema.NameTableLimit;
+import dev.ritsem.wire.schema.SchemaType;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /**
  * Reads the JSON in the body of a request, and gives values as the bytes that they have there. So
  * the body must be UTF-8, and stay as it is.
+ *
+ * <p>Parsing is not charged to the memory budget, and Jackson takes up to eight bytes for each
+ * character of a string. So keys and values never become strings, and other strings are limited.
  */
 public final class BodyParser extends UTF8StreamJsonParser {
+  /** The longest string that a body needs is a schema. */
+  private static final int STRING_CHARACTERS_MAX = SchemaType.LENGTH_MAX;
+
+  private static final int TOO_LONG = 413;
+
   private static final Factory FACTORY = new Factory();
 
   private static final class Factory extends JsonFactory {
     private static final long serialVersionUID = 1L;
 
     Factory() {
-      super(UntrustedJson.factory().enable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES));
+      super(
+          UntrustedJson.factory()
+              .enable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+              .streamReadConstraints(
+                  StreamReadConstraints.builder().maxStringLength(STRING_CHARACTERS_MAX).build()));
     }
 
     @Override
@@ -88,6 +104,29 @@ public final class BodyParser extends UTF8StreamJsonParser {
   }
 
   /**
+   * @throws HttpException if the string is too long
+   */
+  @Override
+  public String getText() throws IOException {
+    try {
+      return super.getText();
+    } catch (StreamConstraintsException e) {
+      throw new HttpException(
+          TOO_LONG,
+          String.format(
+              Locale.ROOT,
+              "the string at byte %d must not exceed %,d characters; only the key and the value of a record may be longer",
+              currentTokenLocation().getByteOffset(),
+              STRING_CHARACTERS_MAX));
+    }
+  }
+
+  /** The string at which this stands, as UTF-8. It may be a part of the body. */
+  ByteBuffer utf8() throws IOException {
+    return JsonString.textOf(value());
+  }
+
+  /**
    * The bytes of the value at which this stands. Goes on to the end of the value.
    *
    * @throws HttpException if they are not UTF-8, of which the parser accepts more than others do
@@ -99,9 +138,10 @@ public final class BodyParser extends UTF8StreamJsonParser {
     int end = hasText ? JsonValues.end(_inputBuffer, start) : -1;
     if (end < 0) {
       skipChildren();
-      finishToken();
-      if (hasText
-          && RecordText.utf8(ByteBuffer.wrap(_inputBuffer, start, _inputPtr - start)) == null) {
+      if (_tokenIncomplete) {
+        _skipString();
+      }
+      if (hasText && !JsonValues.isUtf8(_inputBuffer, start, _inputPtr)) {
         throw HttpException.badRequest("the key or value at byte %s is not UTF-8".formatted(start));
       }
     } else {

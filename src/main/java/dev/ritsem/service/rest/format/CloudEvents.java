@@ -16,7 +16,7 @@ import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,33 +97,35 @@ public final class CloudEvents {
   }
 
   private static RecordToWrite structured(ByteBuffer json, boolean keyed) {
-    Map<String, String> attributes = BodyParser.read(json, CloudEvents::attributes);
-    requireAll(attributes.keySet());
-    String key = attributes.get(KEY);
+    Optional<ByteBuffer> key = BodyParser.read(json, CloudEvents::checkedKey);
     return new RecordToWrite(
         null,
-        keyed && key != null ? UTF_8.encode(key) : null,
+        keyed ? key.orElse(null) : null,
         json,
         List.of(header(CONTENT_TYPE, STRUCTURED + "; charset=UTF-8")),
         null);
   }
 
   /**
-   * Reads only the attributes that are needed. An event can be large, and a tree of it many times
-   * as large.
+   * Checks that an event has the required attributes, and reads only its partition key. An event
+   * can be large, and a tree of it many times as large.
    */
-  private static Map<String, String> attributes(BodyParser json) throws IOException {
-    Map<String, String> attributes = new HashMap<>();
+  private static Optional<ByteBuffer> checkedKey(BodyParser json) throws IOException {
+    Set<String> required = new HashSet<>();
+    ByteBuffer key = null;
     requireEvent(json.nextToken() == JsonToken.START_OBJECT);
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
       boolean isText = json.nextToken() == JsonToken.VALUE_STRING;
-      if (REQUIRED.contains(name) || (name.equals(KEY) && isText)) {
-        attributes.put(name, json.getText());
+      if (REQUIRED.contains(name)) {
+        required.add(name);
+      } else if (name.equals(KEY) && isText) {
+        key = json.utf8();
       }
       json.skipChildren();
     }
-    return attributes;
+    requireAll(required);
+    return Optional.ofNullable(key);
   }
 
   private static RecordToWrite binary(

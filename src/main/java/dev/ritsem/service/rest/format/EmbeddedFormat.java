@@ -47,7 +47,7 @@ public enum EmbeddedFormat {
     @Override
     ByteBuffer read(BodyParser json) throws IOException {
       requireString(json, "text");
-      return UTF_8.encode(json.getText());
+      return json.utf8();
     }
 
     @Override

@@ -78,6 +78,15 @@ final class JsonValues {
     return -1;
   }
 
+  /** Whether some bytes are UTF-8. */
+  static boolean isUtf8(byte[] json, int start, int end) {
+    int at = start;
+    while (at >= 0 && at < end) {
+      at = json[at] < 0 ? characterEnd(json, at) : at + 1;
+    }
+    return at == end;
+  }
+
   /** The byte; 0 outside of the array. */
   private static byte byteAt(byte[] json, int at) {
     return at >= 0 && at < json.length ? json[at] : 0;

@@ -1,6 +1,5 @@
 package dev.ritsem.service.rest.format;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ritsem.broker.http.HttpException;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +22,9 @@ public final class ObjectStream {
   private boolean inString;
   private boolean isEscaped;
 
+  /** Whether the rest has more than white space. */
+  private boolean hasBegun;
+
   /**
    * Takes the next part.
    *
@@ -32,8 +34,10 @@ public final class ObjectStream {
   public byte[] add(byte[] part) {
     int end = 0;
     for (int i = 0; i < part.length; i++) {
+      hasBegun |= !Character.isWhitespace(part[i] & 0xFF);
       if (closesObject(part[i])) {
         end = i + 1;
+        hasBegun = false;
       }
     }
     if (end == 0) {
@@ -81,6 +85,6 @@ public final class ObjectStream {
 
   /** Whether an object has begun and not ended. */
   public boolean isInside() {
-    return depth != 0 || inString || !rest.toString(UTF_8).isBlank();
+    return hasBegun;
   }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the records in the body of a request, such as {@code
- * {"records":[{"key":"42","value":{"km":5},"partition":0}]}}. Values in JSON are not copied, so the
- * body must stay as it is until they are written.
+ * {"records":[{"key":"42","value":{"km":5},"partition":0}]}}. Values in JSON and texts are not
+ * copied, so the body must stay as it is until they are written.
  */
 public final class ProduceBody {
   /** Each takes some memory besides its bytes. */

@@ -20,7 +20,10 @@ public record TypedRecord(RecordToWrite record, Form key, Form value) {
     }
   }
 
-  /** The headers and the decoded data, which it holds beside the body. JSON is not copied. */
+  /**
+   * The headers and the decoded data, which it holds beside the body. JSON is not copied, and text
+   * at most once.
+   */
   public long copiedBytes() {
     long bytes = (long) key.copiedBytes(record.key()) + value.copiedBytes(record.value());
     for (RecordHeader header : record.headers()) {

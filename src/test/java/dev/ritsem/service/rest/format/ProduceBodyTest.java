@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.broker.http.HttpException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -78,6 +80,45 @@ class ProduceBodyTest {
 
     assertThat(record.key()).isNull();
     assertThat(text(record.value())).isEqualTo("a\nä");
+  }
+
+  @Test
+  void textIsUnescapedAsJacksonDoes() throws IOException {
+    List<String> pieces =
+        List.of(
+            "",
+            "a",
+            "u",
+            "ä€😀",
+            "\\\"",
+            "\\\\",
+            "\\/",
+            "\\b\\f\\n\\r\\t",
+            "\\u0000",
+            "\\u007f",
+            "\\u0080",
+            "\\u07FF",
+            "\\u0800",
+            "\\uffff",
+            "\\ud83d",
+            "\\uDE00",
+            "\\udbff",
+            "\\udfff");
+    JsonMapper jackson = new JsonMapper();
+    for (String first : pieces) {
+      for (String second : pieces) {
+        for (String third : pieces) {
+          String string = '"' + first + second + third + '"';
+
+          assertThat(
+                  parse("{\"records\":[{\"value\":" + string + "}]}", EmbeddedFormat.TEXT)
+                      .get(0)
+                      .value())
+              .as(string)
+              .isEqualTo(UTF_8.encode(jackson.readTree(string).asText()));
+        }
+      }
+    }
   }
 
   @ParameterizedTest

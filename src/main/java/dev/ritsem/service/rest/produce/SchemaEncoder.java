@@ -57,10 +57,13 @@ public final class SchemaEncoder {
   private static final int JSON_BYTES_MAX = 4_000_000;
 
   /**
-   * What Protobuf's parser can take for a byte of JSON, if its error quotes the whole value.
-   * Measured.
+   * What encoding can take for a byte of JSON: the copies of a long string with a character beyond
+   * Latin-1, or an error of Protobuf's parser that quotes the whole value.
    */
-  private static final long PROTOBUF_BYTES_PER_BYTE = 16;
+  private static final long ENCODING_BYTES_PER_BYTE = 16;
+
+  /** Other values than Protobuf's are never refused for lack of memory up to this size. */
+  private static final int ORDINARY_JSON_BYTES_MAX = 1 << 20;
 
   /** As much as a request may write. Encoding can make a value four times as large. */
   private static final int ENCODED_BYTES_MAX = 10_000_000;
@@ -291,8 +294,8 @@ public final class SchemaEncoder {
               JSON_BYTES_MAX));
     }
     try (memory) {
-      if (schema.type() == SchemaType.PROTOBUF) {
-        memory.hold(PeakMemory.Buffer.SHOWN, PROTOBUF_BYTES_PER_BYTE * json.remaining());
+      if (schema.type() == SchemaType.PROTOBUF || json.remaining() > ORDINARY_JSON_BYTES_MAX) {
+        memory.hold(PeakMemory.Buffer.SHOWN, ENCODING_BYTES_PER_BYTE * json.remaining());
       }
       byte[] value =
           schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString(), isTimeUp);

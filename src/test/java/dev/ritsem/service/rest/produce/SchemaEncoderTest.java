@@ -29,6 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SchemaEncoderTest {
   /** Each look at it takes a second, so each record has a turn of its own. */
@@ -98,32 +100,38 @@ class SchemaEncoderTest {
     assertThat(encoded.get(0).fault()).hasMessageContaining("took too long");
   }
 
-  @Test
-  void aLargeProtobufValueIsChargedWhileItIsEncoded() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"PROTOBUF,100000,200000", "AVRO,1000000,1100000", "JSON,1000000,1100000"})
+  void aLargeValueIsChargedWhileItIsEncoded(SchemaType type, int ordinary, int large)
+      throws Exception {
     MemoryBudget budget = new MemoryBudget(100 << 20);
-    assertThat(encodeText(budget, 200_000).fault()).isNull();
+    assertThat(encodeText(type, budget, large).fault()).isNull();
 
     var unused =
         budget
             .transients()
             .pin(new RequestAccess(new SomeRequest("ada"), null).account(), budget.limit());
 
-    assertThat(encodeText(budget, 100_000).fault()).isNull();
-    assertThat(encodeText(budget, 200_000).fault())
+    assertThat(encodeText(type, budget, ordinary).fault()).isNull();
+    assertThat(encodeText(type, budget, large).fault())
         .isInstanceOfSatisfying(
             HttpException.class, fault -> assertThat(fault.status()).isEqualTo(503));
   }
 
-  private static EncodedRecord encodeText(MemoryBudget budget, int length) throws Exception {
+  private static EncodedRecord encodeText(SchemaType type, MemoryBudget budget, int length)
+      throws Exception {
+    String text =
+        switch (type) {
+          case PROTOBUF -> "message M { optional string s = 1; }";
+          case AVRO -> "{\"type\":\"map\",\"values\":\"string\"}";
+          case JSON -> "{}";
+        };
     RegistryReply schema =
         RegistryReply.json(
-            Map.of(
-                "subject", "rides-value",
-                "schemaType", "PROTOBUF",
-                "schema", "message M { optional string s = 1; }"));
+            Map.of("subject", "rides-value", "schemaType", type.name(), "schema", text));
     ByteBuffer json = UTF_8.encode("{\"s\":\"" + "a".repeat(length) + "\"}");
     TypedRecord record =
-        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.PROTOBUF)
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), type)
             .typed(new RecordToWrite(0, null, json, List.of(), null));
     return new SchemaEncoder(
             user ->

@@ -7,11 +7,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Charges the memory budget with the large buffers of one operation on batches or schemas. An
  * {@link OperationLimit} bounds each of them, but not how many threads have one at once. Buffers of
- * an ordinary size cost nothing and are never refused. For one thread at a time; does not block.
+ * an ordinary size cost nothing and are never refused, unless they {@linkplain #ofWaiting wait}.
+ * For one thread at a time; does not block.
  */
 public final class PeakMemory implements AutoCloseable {
   /** The largest buffer that is not charged. */
   public static final int ORDINARY_BYTES_MAX = 2 << 20;
+
+  /** The same for operations that wait with their buffers, of which there can be a thousand. */
+  private static final int WAITING_BYTES_MAX = 16 << 10;
 
   /** The kinds of buffers. An operation has one of each at a time. */
   public enum Buffer {
@@ -23,6 +27,10 @@ public final class PeakMemory implements AutoCloseable {
     REWRITTEN,
     /** A record that is written again, with its new batch and its request. */
     RESENT,
+    /** The records that were read from batches. */
+    RECORDS,
+    /** A response that waits for more records. */
+    RESPONSE,
     /** A record as text and as JSON. */
     SHOWN,
     /** A parsed schema. */
@@ -54,6 +62,7 @@ public final class PeakMemory implements AutoCloseable {
   private final @Nullable SharedBudget<String> budget;
   private final String account;
   private final @Nullable HeapGuard guard;
+  private final int unchargedBytesMax;
 
   /** The largest buffer of each kind. Null, like the claim, until a large one is held. */
   private @Nullable Map<Buffer, Long> largest;
@@ -69,6 +78,15 @@ public final class PeakMemory implements AutoCloseable {
   }
 
   PeakMemory(@Nullable SharedBudget<String> budget, String account, @Nullable HeapGuard guard) {
+    this(budget, account, guard, ORDINARY_BYTES_MAX);
+  }
+
+  private PeakMemory(
+      @Nullable SharedBudget<String> budget,
+      String account,
+      @Nullable HeapGuard guard,
+      int unchargedBytesMax) {
+    this.unchargedBytesMax = unchargedBytesMax;
     this.guard = guard;
     this.budget = budget;
     this.account = account;
@@ -76,6 +94,14 @@ public final class PeakMemory implements AutoCloseable {
 
   public String account() {
     return account;
+  }
+
+  /**
+   * For an operation that keeps its buffers while it waits. Threads do not bound the number of such
+   * operations, so buffers of an ordinary size are charged too.
+   */
+  public static PeakMemory ofWaiting(SharedBudget<String> budget, String account) {
+    return new PeakMemory(budget, account, null, WAITING_BYTES_MAX);
   }
 
   /** For an operation whose batches are small, or charged otherwise. */
@@ -107,7 +133,7 @@ public final class PeakMemory implements AutoCloseable {
    * @throws NoMemoryNow if {@link SharedBudget#tryPin} refuses; then nothing is held any more
    */
   public void hold(Buffer kind, long bytes) {
-    if (bytes <= ORDINARY_BYTES_MAX || budget == null) {
+    if (bytes <= unchargedBytesMax || budget == null) {
       return;
     }
     Map<Buffer, Long> wanted = largest == null ? new EnumMap<>(Buffer.class) : largest;

@@ -70,7 +70,7 @@ public final class TopicReader {
    * @param work gets the memory for its reads, which is held until it ends
    */
   public <T> CompletionStage<T> inTurn(String user, Function<PeakMemory, CompletionStage<T>> work) {
-    PeakMemory memory = new PeakMemory(budget.transients(), user);
+    PeakMemory memory = PeakMemory.ofWaiting(budget.transients(), user);
     return reads
         .acquireWhenFree(user, READS_OF_USER_MAX, threads)
         .thenCompose(acquired -> work.apply(memory))
@@ -88,8 +88,8 @@ public final class TopicReader {
    * @param bytesMax ends with the record that reaches this size
    * @param memory of the user, in whose turn the leader reads
    * @param turns of the user; they inflate the batches, which can take long
-   * @return fails with a retriable exception if there is no leader now, or no memory for a large
-   *     batch
+   * @return fails with a retriable exception if there is no leader now, or no memory for the
+   *     records
    */
   public CompletionStage<ReadRecords> read(
       TopicPartition partition, long offset, int bytesMax, PeakMemory memory, Executor turns) {
@@ -106,8 +106,15 @@ public final class TopicReader {
             IsolationLevel.READ_COMMITTED,
             memory)
         .thenApplyAsync(
-            fetched ->
-                ReadRecords.of(fetched.batches(), offset, fetched.aborted(), bytesMax, memory),
+            fetched -> {
+              ReadRecords read =
+                  ReadRecords.of(fetched.batches(), offset, fetched.aborted(), bytesMax, memory);
+              // They may wait for schemas, and for another turn.
+              memory.hold(
+                  PeakMemory.Buffer.RECORDS,
+                  read.records().stream().mapToLong(one -> one.record().bytesInMemory()).sum());
+              return read;
+            },
             turns)
         .handle(
             (read, failure) ->

@@ -58,6 +58,11 @@ final class ConsumedRecords {
     return !isEmpty() && room() <= 0;
   }
 
+  /** The bytes of the response so far. */
+  int size() {
+    return bytes.size();
+  }
+
   int room() {
     return bytesMax - bytes.size();
   }

@@ -63,6 +63,7 @@ final class RecordPoll {
     if (starts.isEmpty() || records.isFull()) {
       return CompletableFuture.completedFuture(null);
     }
+    memory.hold(PeakMemory.Buffer.RESPONSE, records.size());
     TopicPartition partition = starts.get(0).getKey();
     return reader
         .read(

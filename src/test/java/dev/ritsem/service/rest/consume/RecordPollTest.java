@@ -7,7 +7,6 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.limit.MemoryBudget;
-import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -22,16 +21,20 @@ import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.SteppingClock;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.PayerTag;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -60,6 +63,7 @@ class RecordPollTest {
       MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
   private Clock clock = new ManualClock(0);
   private Executor threads = Runnable::run;
+  private final MemoryBudget budget = new MemoryBudget(80_000_000);
   private TopicReader reader;
   private final List<String> payers = new ArrayList<>();
 
@@ -78,9 +82,7 @@ class RecordPollTest {
           PayerTag.in(request).ifPresent(payers::add);
           return CompletableFuture.completedFuture(respond(api, request));
         };
-    reader =
-        new TopicReader(
-            brokers, BROKER, Runnable::run, new ImageMetadata(images), MemoryBudget.unlimited());
+    reader = new TopicReader(brokers, BROKER, Runnable::run, new ImageMetadata(images), budget);
   }
 
   @Test
@@ -156,18 +158,65 @@ class RecordPollTest {
     assertThat(tasks).as("two for each partition").hasValue(4);
   }
 
+  @Test
+  void pollsThatWaitForAThreadHoldNoMoreThanTheBudget() {
+    batches = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1_000_000]));
+    Queue<Runnable> waiting = new ArrayDeque<>();
+    threads = waiting::add;
+
+    var polls = IntStream.range(0, 100).mapToObj(user -> start("User:" + user, 10_000)).toList();
+
+    assertThat(waiting.size()).isBetween(40, 80);
+    assertThat(budget.transients().used()).isGreaterThan(waiting.size() * 1_000_000L);
+    assertThat(polls.get(99)).isCompletedExceptionally();
+    assertThatThrownBy(polls.get(99)::join).hasCauseInstanceOf(ReplicaNotAvailableException.class);
+    while (!waiting.isEmpty()) {
+      waiting.remove().run();
+    }
+    assertThat(polls).allMatch(CompletableFuture::isDone);
+    // Some are refused when they grow, which makes room for the others.
+    assertThat(polls).anyMatch(poll -> !poll.isCompletedExceptionally());
+    assertThat(budget.transients().used()).isZero();
+  }
+
+  @Test
+  void inflatedRecordsAndTheResponseSoFarAreChargedWhileTheyWait() {
+    batches =
+        MemoryRecords.withRecords(Compression.gzip().build(), new SimpleRecord(new byte[600_000]));
+    Queue<Runnable> waiting = new ArrayDeque<>();
+    threads = waiting::add;
+    var unused = start("User:ada", 1_000_000);
+
+    waiting.remove().run();
+    assertThat(budget.transients().used()).as("the record").isGreaterThan(600_000);
+
+    waiting.remove().run();
+    waiting.remove().run();
+    assertThat(budget.transients().used()).as("its base64 and the next").isGreaterThan(1_400_000);
+  }
+
+  @Test
+  void aPollOfSmallRecordsIsNeverRefused() {
+    var unused = budget.transients().pin("User:ada", budget.limit());
+
+    assertThat(poll()).hasSize(2);
+  }
+
   private Map<TopicPartition, Long> poll() {
+    return start("User:ada", 10_000).join();
+  }
+
+  private CompletableFuture<Map<TopicPartition, Long>> start(String user, int bytesMax) {
     Map<TopicPartition, Long> starts = new LinkedHashMap<>();
     PARTITIONS.forEach(partition -> starts.put(partition, 0L));
-    return new RecordPoll(
+    RecordPoll poll =
+        new RecordPoll(
             reader,
             starts,
-            new ConsumedRecords(EmbeddedFormat.BINARY, null, 10_000),
+            new ConsumedRecords(EmbeddedFormat.BINARY, null, bytesMax),
             clock,
-            threads)
-        .run(new PeakMemory(null, "User:ada"))
-        .toCompletableFuture()
-        .join();
+            threads);
+    return reader.inTurn(user, poll::run).toCompletableFuture();
   }
 
   private ApiMessage respond(ApiKeys api, ApiMessage request) {

@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -96,6 +97,15 @@ final class Attacker {
     WireConnection wire = connect();
     for (ApiMessage request : requests) {
       wire.send(ApiKeys.forId(request.apiKey()), (short) version, request);
+    }
+  }
+
+  /** Like {@link #pipeline}, but closes the connection once the node has read the requests. */
+  void abandon(int times, int version, ApiMessage request) throws IOException {
+    pipeline(times, version, request);
+    try (Socket socket = sockets.removeLast()) {
+      socket.shutdownOutput();
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
   }
 

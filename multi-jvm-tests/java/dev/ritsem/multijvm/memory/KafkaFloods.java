@@ -146,6 +146,7 @@ final class KafkaFloods {
                       "classic members",
                       attacker -> attacker.call(3, join(attacker.name(0), LARGE))),
                   Flood.filling("classic subscriptions", KafkaFloods::subscribe),
+                  Flood.times(150, "joins of closed connections", KafkaFloods::abandonJoins),
                   Flood.of(
                       "members that never finish joining",
                       attacker -> attacker.call(5, join(attacker.name(LONG_NAME), 1))))),
@@ -417,6 +418,15 @@ final class KafkaFloods {
         .protocols()
         .add(new JoinGroupRequestProtocol().setName("any").setMetadata(new byte[metadataBytes]));
     return request;
+  }
+
+  /** They wait for the first member, which never joins again. Each has a copy of the group ID. */
+  private static void abandonJoins(Attacker attacker) throws IOException {
+    JoinGroupRequestData request = join(attacker.name(999) + "\u0100", 0);
+    attacker.call(3, request);
+    for (int i = 0; i < 5; i++) {
+      attacker.abandon(99, 3, request);
+    }
   }
 
   /** Short names, which take the most room once they are parsed. */

@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,8 @@ public final class RetainedHeap {
       return visitAll(elements, value instanceof Set<?> ? ENTRY_BYTES : FIELD_BYTES);
     } else if (value instanceof AtomicReferenceArray<?> elements) {
       IntStream.range(0, elements.length()).mapToObj(elements::get).forEach(this::reach);
+    } else if (value instanceof AtomicReference<?> reference) {
+      reach(reference.get());
     } else if (value instanceof Optional<?> optional) {
       reach(optional.orElse(null));
     }

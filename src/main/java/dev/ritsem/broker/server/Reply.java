@@ -46,12 +46,6 @@ public interface Reply {
     return false;
   }
 
-  /**
-   * The request has had its effect, and only this reply is kept of it while it waits for other
-   * clients. So it may end with its connection. May be called at any time.
-   */
-  default void awaitsOthers() {}
-
   /** Ends the request without a response: a produce request with acks=0. */
   void sendNothing();
 

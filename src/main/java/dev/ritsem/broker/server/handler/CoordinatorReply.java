@@ -64,11 +64,6 @@ public final class CoordinatorReply<R, T>
   }
 
   @Override
-  public void awaitsOthers() {
-    client.awaitsOthers();
-  }
-
-  @Override
   public void send(R response) {
     deliver(response, answer);
   }

@@ -33,13 +33,6 @@ final class ClassicSessions {
   /** A response is held for at most this part of the session timeout. */
   private static final int WAIT_PARTS = 4;
 
-  /**
-   * The part of its session that a member has left after its connection was closed. A running
-   * client sends its next heartbeat on a new connection, and clients send at least three per
-   * session.
-   */
-  private static final int PARTS_AFTER_DISCONNECT = 3;
-
   /** The protocol name of Kafka Streams. */
   private static final String STREAMS_PROTOCOL = "stream";
 
@@ -148,17 +141,11 @@ final class ClassicSessions {
     }
   }
 
-  /** Static members keep their whole session, so that they survive a restart (KIP-345). */
   void handle(MemberDisconnected event, long nowMs, StateMachineOutput<GroupEvent> output) {
     ClassicMember member = group.groupMembers().find(event.memberId());
-    if (member == null) {
-      return;
-    }
-    answerHeartbeat(member, ErrorCode.NONE, output);
-    if (!member.isStatic() && !member.isAwaitingJoin()) {
-      long leftMs =
-          Math.min(member.sessionLeftMs(nowMs), member.sessionTimeoutMs() / PARTS_AFTER_DISCONNECT);
-      group.beginSession(member.memberId(), leftMs, output);
+    if (member != null) {
+      answerHeartbeat(member, ErrorCode.NONE, output);
+      group.disconnected(member, nowMs, output);
     }
   }
 }

@@ -27,6 +27,13 @@ final class ClassicState {
   /** The prefix of session timers; the member id follows. */
   static final String SESSION_TIMER_PREFIX = ClassicGroup.TIMER_PREFIX + "session:";
 
+  /**
+   * The part of its session that a member has left after its connection was closed. A running
+   * client sends its next heartbeat on a new connection, and clients send at least three per
+   * session.
+   */
+  private static final int PARTS_AFTER_DISCONNECT = 3;
+
   private final String groupId;
   private final GroupMembers groupMembers = new GroupMembers();
 
@@ -305,6 +312,15 @@ final class ClassicState {
   void touch(ClassicMember member, long nowMs, StateMachineOutput<GroupEvent> output) {
     member.requestReceived(nowMs);
     beginSession(member.memberId(), member.sessionTimeoutMs(), output);
+  }
+
+  /** Static members keep their whole session, so that they survive a restart (KIP-345). */
+  void disconnected(ClassicMember member, long nowMs, StateMachineOutput<GroupEvent> output) {
+    if (!member.isStatic() && !member.isAwaitingJoin()) {
+      long leftMs =
+          Math.min(member.sessionLeftMs(nowMs), member.sessionTimeoutMs() / PARTS_AFTER_DISCONNECT);
+      beginSession(member.memberId(), leftMs, output);
+    }
   }
 
   /** Starts a session of any length, also for a client that has to join again with its new id. */

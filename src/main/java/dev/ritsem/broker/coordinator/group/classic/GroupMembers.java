@@ -37,7 +37,10 @@ final class GroupMembers {
    */
   static final int METADATA_BYTES_MAX = 16 << 20;
 
-  /** A member with its timers, without its texts and metadata. */
+  /**
+   * A member with its timers and the callback of a request that has ended with its connection,
+   * without its texts and metadata.
+   */
   private static final int MEMBER_BYTES = 600;
 
   /** A client that has yet to join with its id, which has up to 300 characters. */

@@ -180,12 +180,16 @@ final class Rebalances {
   private void answerJoins(long nowMs, StateMachineOutput<GroupEvent> output) {
     for (ClassicMember member : groupMembers.members()) {
       ResponseCallback<JoinGroupResult> reply = groupMembers.takeJoin(member);
+      member.joined();
+      group.touch(member, nowMs, output);
       if (reply != null) {
+        if (reply.isAbandoned()) {
+          // No MemberDisconnected follows for a JoinGroup that has ended with its connection.
+          group.disconnected(member, nowMs, output);
+        }
         output.answerNow(
             reply, currentGeneration(member, groupMembers.isLeader(member.memberId())));
       }
-      member.joined();
-      group.touch(member, nowMs, output);
       pendingSyncs.expect(member);
     }
     pendingSyncs.schedule(groupMembers.rebalanceTimeoutMs(), output);

@@ -71,27 +71,18 @@ public final class JoinGroupHandler implements RequestHandler<JoinGroupRequestDa
             dynamic && version >= FIRST_VERSION_WITH_MEMBER_ID_REQUIRED,
             version >= FIRST_VERSION_WITH_SKIPPED_ASSIGNMENT,
             request.reason(),
-            callback(
-                new WaitingReply(
-                    context.connection(), reply, () -> refusal(ErrorCode.NOT_COORDINATOR, version)),
-                dynamic,
-                MemberConnections.mayRemember(request.groupId(), "") ? request.groupId() : null,
-                version)));
+            new WaitingReply<>(context.connection(), callback(request, context, reply))));
   }
 
-  /**
-   * The callback can outlive the connection, so it refers neither to that nor to the request. The
-   * leader's response is as large as the group, so it is built in the turn of its client.
-   *
-   * @param groupId null if it is too long to remember
-   */
+  /** The leader's response is as large as the group, so it is built in the turn of its client. */
   private CoordinatorReply<JoinGroupResult, Supplier<ApiMessage>> callback(
-      WaitingReply reply, boolean dynamic, @Nullable String groupId, short version) {
+      JoinGroupRequestData request, RequestContext context, Reply reply) {
+    short version = context.version();
     return new CoordinatorReply<>(
         answer -> {
           reply.hold(answer.heapBytes());
-          if (dynamic && answer.error() == ErrorCode.NONE) {
-            connections.joined(reply, groupId, answer.memberId());
+          if (request.groupInstanceId() == null && answer.error() == ErrorCode.NONE) {
+            connections.update(context.connection(), request.groupId(), answer.memberId());
           }
           return () -> answer(answer, version);
         },

@@ -60,24 +60,6 @@ public final class MemberConnections {
     }
   }
 
-  /**
-   * A dynamic member has joined, perhaps after its connection has closed. Any thread.
-   *
-   * @param groupId null if it is too long to remember
-   */
-  void joined(WaitingReply reply, @Nullable String groupId, String memberId) {
-    Connection connection = reply.connection();
-    if (groupId == null) {
-      if (connection != null) {
-        update(connection, "", null);
-      }
-    } else if (connection != null) {
-      update(connection, groupId, memberId);
-    } else if (mayRemember(groupId, memberId)) {
-      groups.tell(new MemberDisconnected(groupId, memberId, reply.account()));
-    }
-  }
-
   private void begin(Connection connection, LastMember member) {
     if (byConnection.put(connection, member) == null) {
       connection.onClose(() -> closed(connection));

@@ -41,13 +41,8 @@ public final class SyncGroupHandler implements RequestHandler<SyncGroupRequestDa
   }
 
   @Override
-  public void handle(SyncGroupRequestData request, RequestContext context, Reply client) {
+  public void handle(SyncGroupRequestData request, RequestContext context, Reply reply) {
     check(request, context);
-    Reply reply =
-        new WaitingReply(
-            context.connection(),
-            client,
-            () -> answer(SyncGroupResult.refusal(ErrorCode.NOT_COORDINATOR)));
     groups.tell(
         new SyncGroup(
             request.groupId(),
@@ -58,12 +53,14 @@ public final class SyncGroupHandler implements RequestHandler<SyncGroupRequestDa
             request.protocolName(),
             assignments(request),
             context.connection().softwareName().startsWith(JAVA_CLIENT),
-            new InClientsTurn(
-                new CoordinatorReply<Supplier<SyncGroupResult>, Supplier<ApiMessage>>(
-                    result -> () -> answer(result.get()),
-                    refusal -> () -> answer(SyncGroupResult.refusal(refusal.error())),
-                    reply::sendLazily,
-                    reply))));
+            new WaitingReply<>(
+                context.connection(),
+                new InClientsTurn(
+                    new CoordinatorReply<Supplier<SyncGroupResult>, Supplier<ApiMessage>>(
+                        result -> () -> answer(result.get()),
+                        refusal -> () -> answer(SyncGroupResult.refusal(refusal.error())),
+                        reply::sendLazily,
+                        reply)))));
   }
 
   /** Leaves a result that is not built yet to the connection, which builds one at a time. */
@@ -91,11 +88,6 @@ public final class SyncGroupHandler implements RequestHandler<SyncGroupRequestDa
     @Override
     public void hold(long bytes) {
       lazily.hold(bytes);
-    }
-
-    @Override
-    public void awaitsOthers() {
-      lazily.awaitsOthers();
     }
 
     @Override

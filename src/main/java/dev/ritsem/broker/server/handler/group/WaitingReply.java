@@ -1,76 +1,73 @@
 package dev.ritsem.broker.server.handler.group;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.ResponseCallback;
 import dev.ritsem.broker.server.Connection;
-import dev.ritsem.broker.server.Reply;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reply to a request that can wait for other clients for as long as they like. If its
- * connection closes during that wait, the request ends, and this object lets go of both. The group
- * does not notice: it keeps the member, and its response goes nowhere. Thread-safe.
+ * The callback of a request that can wait for other clients for as long as they like. If its
+ * connection closes during that wait, the request is refused, which ends its charge. The group
+ * keeps the member and this object, whose response then goes nowhere. Thread-safe.
+ *
+ * <p>It must be the outermost callback. It then drops all that the handler's callback refers to,
+ * and what remains has a fixed size, which the charge of a member covers.
+ *
+ * @param <R> the coordinator's response
  */
-final class WaitingReply implements Reply {
+final class WaitingReply<R> implements ResponseCallback<R> {
   private static final Logger log = LoggerFactory.getLogger(WaitingReply.class);
 
-  private record Client(Connection connection, Reply reply) {}
+  private record Client<R>(Connection connection, ResponseCallback<R> callback, Runnable onClose) {}
 
   /** Empty once the request has ended. */
-  private final AtomicReference<@Nullable Client> client;
+  private final AtomicReference<@Nullable Client<R>> client;
 
+  /** Outlives the request, because the group may still be storing what the request has added. */
   private final String account;
-  private final Supplier<ApiMessage> refusal;
-  private final Runnable onClose = this::giveUp;
+
   private volatile boolean isListening;
 
-  /**
-   * @param refusal for a connection that is about to close. It must not refer to the request
-   */
-  WaitingReply(Connection connection, Reply reply, Supplier<ApiMessage> refusal) {
-    this.client = new AtomicReference<>(new Client(connection, reply));
-    this.account = reply.account();
-    this.refusal = refusal;
-  }
-
-  /** Null once the request has ended. */
-  @Nullable Connection connection() {
-    Client waiting = client.get();
-    return waiting == null ? null : waiting.connection();
+  WaitingReply(Connection connection, ResponseCallback<R> callback) {
+    this.client = new AtomicReference<>(new Client<>(connection, callback, this::giveUp));
+    // Each connection has its own copy of the name, which may be long.
+    this.account = callback.account().intern();
   }
 
   // Not earlier: a request in the coordinator's queue takes memory, so it must stay charged.
   @Override
   public void awaitsOthers() {
-    Connection connection = connection();
-    if (connection != null && !isListening) {
+    Client<R> waiting = client.get();
+    if (waiting != null && !isListening) {
       isListening = true;
-      onLoop(connection, () -> listen(connection));
+      onLoop(waiting.connection(), this::listen);
     }
   }
 
-  private void listen(Connection connection) {
-    if (client.get() != null) {
-      connection.onClose(onClose);
+  private void listen() {
+    Client<R> waiting = client.get();
+    if (waiting != null) {
+      waiting.connection().onClose(waiting.onClose());
     }
   }
 
   private void giveUp() {
-    sendLazily(refusal);
+    refuse(ErrorCode.NOT_COORDINATOR, null);
   }
 
-  private void end(Consumer<Reply> how) {
-    Client ended = client.getAndSet(null);
+  private void end(Consumer<ResponseCallback<R>> how) {
+    Client<R> ended = client.getAndSet(null);
     if (ended != null) {
       if (isListening) {
-        onLoop(ended.connection(), () -> ended.connection().forgetOnClose(onClose));
+        onLoop(ended.connection(), () -> ended.connection().forgetOnClose(ended.onClose()));
       }
-      how.accept(ended.reply());
+      how.accept(ended.callback());
     }
   }
 
@@ -83,23 +80,20 @@ final class WaitingReply implements Reply {
   }
 
   @Override
-  public void send(ApiMessage response) {
-    end(reply -> reply.send(response));
+  public void send(R response) {
+    end(callback -> callback.send(response));
   }
 
   @Override
-  public void sendLazily(Supplier<ApiMessage> response) {
-    end(reply -> reply.sendLazily(response));
+  public void refuse(ErrorCode error, @Nullable String message) {
+    end(callback -> callback.refuse(error, message));
   }
 
+  /** For a response that waits for no other client, and so keeps its request charged. */
   @Override
-  public void sendNothing() {
-    end(Reply::sendNothing);
-  }
-
-  @Override
-  public void closeConnection(String reason) {
-    end(reply -> reply.closeConnection(reason));
+  public ResponseCallback<Supplier<R>> lazily() {
+    Client<R> waiting = client.get();
+    return waiting == null ? ResponseCallback.super.lazily() : waiting.callback().lazily();
   }
 
   @Override
@@ -109,15 +103,15 @@ final class WaitingReply implements Reply {
 
   @Override
   public boolean isAbandoned() {
-    Client waiting = client.get();
-    return waiting == null || waiting.reply().isAbandoned();
+    Client<R> waiting = client.get();
+    return waiting == null || waiting.callback().isAbandoned();
   }
 
   @Override
   public void hold(long bytes) {
-    Client waiting = client.get();
+    Client<R> waiting = client.get();
     if (waiting != null) {
-      waiting.reply().hold(bytes);
+      waiting.callback().hold(bytes);
     }
   }
 }

@@ -32,6 +32,7 @@ final class ClassicMember {
   private @Nullable ResponseCallback<SyncGroupResult> sync;
   private boolean skipsInterim;
   private @Nullable ResponseCallback<ErrorCode> heartbeat;
+  private long heartbeatHeldSinceMs;
 
   ClassicMember(
       String memberId,
@@ -165,11 +166,6 @@ final class ClassicMember {
     lastRequestMs = nowMs;
   }
 
-  /** Time of the member's last request, ms since the epoch. */
-  long lastRequestMs() {
-    return lastRequestMs;
-  }
-
   /** The remaining time of the member's session. */
   long sessionLeftMs(long nowMs) {
     return Math.min(sessionTimeoutMs, Math.max(0, lastRequestMs + sessionTimeoutMs - nowMs));
@@ -226,10 +222,20 @@ final class ClassicMember {
     return heartbeat != null;
   }
 
-  /** Holds a heartbeat's callback; returns the previous one, if any. */
-  @Nullable ResponseCallback<ErrorCode> awaitHeartbeat(ResponseCallback<ErrorCode> reply) {
+  /** When the held heartbeat arrived, ms since the epoch. */
+  long heartbeatHeldSinceMs() {
+    return heartbeatHeldSinceMs;
+  }
+
+  /**
+   * Holds a heartbeat's callback; returns the previous one, if any. The wait is short, so the
+   * request stays charged if its connection closes.
+   */
+  @Nullable ResponseCallback<ErrorCode> awaitHeartbeat(
+      ResponseCallback<ErrorCode> reply, long nowMs) {
     ResponseCallback<ErrorCode> earlier = heartbeat;
     heartbeat = reply;
+    heartbeatHeldSinceMs = nowMs;
     return earlier;
   }
 

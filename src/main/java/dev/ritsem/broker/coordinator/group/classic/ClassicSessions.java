@@ -61,7 +61,7 @@ final class ClassicSessions {
       output.answerNow(request.reply(), error);
       return;
     }
-    ResponseCallback<ErrorCode> earlier = member.awaitHeartbeat(request.reply());
+    ResponseCallback<ErrorCode> earlier = member.awaitHeartbeat(request.reply(), nowMs);
     if (earlier != null) {
       output.answerNow(earlier, ErrorCode.NONE);
     }
@@ -92,9 +92,9 @@ final class ClassicSessions {
     sweepAtMs = Long.MAX_VALUE;
     for (ClassicMember member : group.groupMembers().members()) {
       if (member.isAwaitingHeartbeat()) {
-        // The clock went back, so the wait is unknown.
-        long leftMs =
-            nowMs < member.lastRequestMs() ? 0 : waitMs(member) - (nowMs - member.lastRequestMs());
+        long heldMs = nowMs - member.heartbeatHeldSinceMs();
+        // If the clock went back, the wait is unknown.
+        long leftMs = heldMs < 0 ? 0 : waitMs(member) - heldMs;
         if (leftMs < SWEEP_MS) {
           answerHeartbeat(member, ErrorCode.NONE, output);
         } else {

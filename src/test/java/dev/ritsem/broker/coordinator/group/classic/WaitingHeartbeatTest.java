@@ -5,6 +5,7 @@ import static dev.ritsem.broker.coordinator.group.classic.GroupUnderTest.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,20 @@ class WaitingHeartbeatTest {
     group.advanceMs(ClassicSessions.WAIT_MS_MAX - ClassicSessions.SWEEP_MS);
     assertThat(waiting.isOpen()).isTrue();
     group.advanceMs(ClassicSessions.SWEEP_MS);
+
+    assertThat(waiting.response()).isEqualTo(ErrorCode.NONE);
+  }
+
+  /** Otherwise the request of a closed connection could be kept forever. */
+  @Test
+  void commitsOverAnotherConnectionDoNotExtendTheWait() {
+    List<String> members = group.stable(join().sessionMs(45_000));
+    var waiting = group.patientHeartbeat(members.get(0), null, 1);
+    group.advanceMs(ClassicSessions.WAIT_MS_MAX - 1);
+    CommitterIdentity member = new CommitterIdentity(members.get(0), null, 1, false, 9);
+    group.act((classic, nowMs, output) -> classic.checkCommit(member, nowMs, output));
+
+    group.advanceMs(1);
 
     assertThat(waiting.response()).isEqualTo(ErrorCode.NONE);
   }

@@ -49,7 +49,8 @@ final class GroupMembers {
   /** A place in the hash tables, which never shrink. */
   private static final int SLOT_BYTES = 20;
 
-  private static final int PROTOCOL_BYTES = 150;
+  /** A protocol of a member, without its name and metadata. */
+  private static final int PROTOCOL_BYTES = 100;
 
   private final Map<String, ClassicMember> members = new LinkedHashMap<>();
   private final Map<String, String> memberIdsByInstance = Shrinking.map();
@@ -406,9 +407,10 @@ final class GroupMembers {
   }
 
   private static long heapBytes(List<ClassicProtocol> protocols) {
-    // A name may take two bytes for each character.
-    long names = protocols.stream().mapToLong(one -> one.name().length()).sum();
-    return bytes(protocols) + names + (long) protocols.size() * PROTOCOL_BYTES;
+    // Each name counts twice: supportedProtocols may keep the copy of a member that has left.
+    return protocols.stream()
+        .mapToLong(one -> PROTOCOL_BYTES + 2 * HeapSize.of(one.name()) + one.metadata().length())
+        .sum();
   }
 
   /** The most that the topics of the members take in the heap once a generation has read them. */

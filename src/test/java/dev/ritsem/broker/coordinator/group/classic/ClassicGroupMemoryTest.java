@@ -1,6 +1,7 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
 import static dev.ritsem.broker.coordinator.group.classic.GroupUnderTest.join;
+import static dev.ritsem.broker.coordinator.group.classic.GroupUnderTest.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.wire.record.ValueTooLarge;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -104,6 +106,19 @@ class ClassicGroupMemoryTest {
             new Answer<>());
 
     assertThat(GroupMembers.growthBy(request, null)).isGreaterThan(40_000);
+  }
+
+  @Test
+  void theProtocolNameOfAMemberThatHasLeftIsCharged() {
+    long empty = RetainedHeap.of(group.group());
+    List<String> members =
+        group.stable(
+            join().with(protocol("range", ""), protocol(LONG_TEXT.repeat(2), "")),
+            join().with(protocol("range", ""), protocol(LONG_TEXT.repeat(2), "")));
+
+    group.leave(members.get(0));
+
+    assertThat(RetainedHeap.of(group.group()) - empty).isLessThan(group.group().heapBytes());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.ritsem.service.rest.format;
 
-
 import dev.ritsem.broker.http.HttpException;
 import java.io.ByteArrayOutputStream;
 import java.util.Locale;

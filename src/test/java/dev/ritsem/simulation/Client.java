@@ -136,41 +136,29 @@ final class Client {
       Runnable timedOut) {
     boolean[] over = {false};
     boolean[] arrived = {false};
-    Consumer<T> once =
-        answer -> {
+    Consumer<Runnable> once =
+        end -> {
           if (!over[0]) {
             over[0] = true;
-            answered.accept(answer);
+            end.run();
           }
         };
-    cluster
-        .network()
-        .send(
-            address,
-            broker.value(),
-            () -> {
-              // Requests come over a connection, which may lose the last ones and doubles none.
-              if (!arrived[0]) {
-                arrived[0] = true;
-                cluster.inBroker(
-                    broker,
-                    process ->
-                        request.accept(
-                            new BrokerService(process, address),
-                            answer ->
-                                cluster
-                                    .network()
-                                    .send(broker.value(), address, () -> once.accept(answer))));
-              }
-            });
-    afterMs(
-        TIMEOUT_MS,
+    SimulatedNetwork network = cluster.network();
+    Consumer<Runnable> sendBack =
+        end -> network.send(broker.value(), address, () -> once.accept(end));
+    Consumer<T> reply = answer -> sendBack.accept(() -> answered.accept(answer));
+    Runnable hangUp = () -> sendBack.accept(() -> afterMs(0, timedOut));
+    network.send(
+        address,
+        broker.value(),
         () -> {
-          if (!over[0]) {
-            over[0] = true;
-            timedOut.run();
+          // Requests come over a connection, which may lose the last ones and doubles none.
+          if (!arrived[0]) {
+            arrived[0] = true;
+            cluster.deliver(broker, address, service -> request.accept(service, reply), hangUp);
           }
         });
+    afterMs(TIMEOUT_MS, () -> once.accept(timedOut));
   }
 
   private BrokerId anyBroker() {

@@ -45,15 +45,13 @@ final class ClientLink {
           }
           Pending mine = new Pending();
           pending.add(mine);
-          cluster.inBroker(
-              broker,
-              process ->
-                  request.accept(
-                      new BrokerService(process, client),
-                      answer -> {
-                        mine.response = () -> answered.accept(answer);
-                        respond();
-                      }));
+          Consumer<T> reply =
+              answer -> {
+                mine.response = () -> answered.accept(answer);
+                respond();
+              };
+          cluster.deliver(
+              broker, client, service -> request.accept(service, reply), stream::closeThere);
         });
   }
 

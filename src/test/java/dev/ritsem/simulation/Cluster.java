@@ -301,6 +301,19 @@ final class Cluster {
         });
   }
 
+  /** Passes a client's request to a broker; see {@link ClusterMutation#arrived}. */
+  void deliver(BrokerId id, int client, Consumer<BrokerService> request, Runnable hangUp) {
+    inBroker(
+        id,
+        process ->
+            mutation()
+                .arrived(
+                    process,
+                    client,
+                    () -> request.accept(new BrokerService(process, client)),
+                    hangUp));
+  }
+
   /** Does something in a broker's process, if there is one. */
   void inProcess(BrokerId id, Consumer<BrokerProcess> action) {
     Machine machine = machine(id);

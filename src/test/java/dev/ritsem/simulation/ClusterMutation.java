@@ -83,6 +83,15 @@ class ClusterMutation {
   /** A broker has started in a process. */
   void started(BrokerProcess process, Replicas replicas, MemoryBudget memory) {}
 
+  /**
+   * A client's request has reached a process. Usually it is read at once.
+   *
+   * @param hangUp tells the client that its connection has closed before the response
+   */
+  void arrived(BrokerProcess process, int address, Runnable handle, Runnable hangUp) {
+    handle.run();
+  }
+
   /** The account of the connection on which a request has arrived. May add tags to it. */
   String received(int address, ApiMessage request) {
     return InProcessConnection.ACCOUNT;

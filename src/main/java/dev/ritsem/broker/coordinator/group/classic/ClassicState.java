@@ -59,8 +59,8 @@ final class ClassicState {
 
   private long topicBytes;
 
-  /** The most that the topics of {@link #logged} take once {@link #restore} has read them. */
-  private long loggedTopicBytes;
+  /** The most that the protocol name and the topics take once {@link #restore} has read them. */
+  private long loggedGenerationBytes;
 
   ClassicState(String groupId) {
     this.groupId = groupId;
@@ -210,24 +210,25 @@ final class ClassicState {
   void log(@Nullable Assignments newest) {
     logged = newest;
     loggedBytes = HeapSize.of(newest);
-    loggedTopicBytes =
+    loggedGenerationBytes =
         newest == null
             ? 0
-            : newest.metadata().members().stream()
-                .mapToLong(member -> ConsumerProtocol.topicBytes(member.subscription()))
-                .sum();
+            : HeapSize.of(newest.metadata().protocol())
+                + newest.metadata().members().stream()
+                    .mapToLong(member -> ConsumerProtocol.topicBytes(member.subscription()))
+                    .sum();
   }
 
   /**
-   * Topics count from the join on, and for as long as they are logged: a timer may start the
-   * generation and a load may bring them back, and neither can be refused.
+   * The protocol name and the topics count from the join on, and for as long as they are logged: a
+   * timer may start the generation and a load may bring them back, and neither can be refused.
    */
   long heapBytes() {
+    long generationBytes = HeapSize.of(protocolName) + topicBytes;
     return groupMembers.heapBytes()
         + loggedBytes
-        + Math.max(Math.max(topicBytes, loggedTopicBytes), groupMembers.topicBytes())
-        + HeapSize.of(protocolType)
-        + HeapSize.of(protocolName);
+        + Math.max(Math.max(generationBytes, loggedGenerationBytes), groupMembers.generationBytes())
+        + HeapSize.of(protocolType);
   }
 
   /**

@@ -65,7 +65,7 @@ final class GroupMembers {
   /** About what the members take in the heap. */
   private long memberBytes;
 
-  private long topicBytes;
+  private long generationBytes;
 
   /** The most members that it has had, with pending ones. */
   private int peak;
@@ -224,7 +224,7 @@ final class GroupMembers {
     supportedProtocols.clear();
     metadataBytes = 0;
     memberBytes = 0;
-    topicBytes = 0;
+    generationBytes = 0;
     awaitingJoin = 0;
     leader = null;
   }
@@ -371,7 +371,7 @@ final class GroupMembers {
   }
 
   /**
-   * About how much a joining client adds to {@link #heapBytes} and {@link #topicBytes()}.
+   * About how much a joining client adds to {@link #heapBytes} and {@link #generationBytes()}.
    *
    * @param present the member that joins again, or null
    */
@@ -381,8 +381,8 @@ final class GroupMembers {
         + textGrowth(request, present, HeapSize::of)
         + heapBytes(request.protocols())
         - heapBytes(before)
-        // The group keeps the earlier topics until the next generation.
-        + Math.max(0, topicBytes(request.protocols()) - topicBytes(before));
+        // The group keeps the earlier name and topics until the next generation.
+        + Math.max(0, generationBytes(request.protocols()) - generationBytes(before));
   }
 
   /** What a joining client adds to the texts of the members, except for its short member id. */
@@ -413,14 +413,14 @@ final class GroupMembers {
         .sum();
   }
 
-  /** The most that the topics of the members take in the heap once a generation has read them. */
-  long topicBytes() {
-    return topicBytes;
+  /** The most that the protocol name and the topics of the next generation take in the heap. */
+  long generationBytes() {
+    return generationBytes;
   }
 
-  private static long topicBytes(List<ClassicProtocol> protocols) {
+  private static long generationBytes(List<ClassicProtocol> protocols) {
     return protocols.stream()
-        .mapToLong(one -> ConsumerProtocol.topicBytes(one.metadata()))
+        .mapToLong(one -> HeapSize.of(one.name()) + ConsumerProtocol.topicBytes(one.metadata()))
         .max()
         .orElse(0);
   }
@@ -429,7 +429,7 @@ final class GroupMembers {
     leaderList = null;
     List<ClassicProtocol> protocols = member.protocols();
     memberBytes += change * (MEMBER_BYTES + textBytes(member, HeapSize::of) + heapBytes(protocols));
-    topicBytes += change * topicBytes(protocols);
+    generationBytes += change * generationBytes(protocols);
     metadataBytes += change * (textBytes(member, FieldWriter::sizeOf) + bytes(protocols));
     protocols.stream()
         .map(ClassicProtocol::name)

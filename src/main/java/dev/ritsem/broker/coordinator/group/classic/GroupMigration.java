@@ -27,7 +27,7 @@ public record GroupMigration(
   /** About what the members take in the heap in a classic group, with the topics that it reads. */
   public long classicHeapBytes() {
     GroupMembers counted = counted();
-    return counted.heapBytes() + counted.topicBytes();
+    return counted.heapBytes() + counted.generationBytes();
   }
 
   private GroupMembers counted() {

@@ -48,6 +48,17 @@ class ClassicGroupMemoryTest {
   }
 
   @Test
+  void theProtocolNameThatATimerElectsIsChargedWithTheJoin() {
+    group.tell(join().with(protocol(LONG_TEXT, "")));
+    long joined = group.group().heapBytes();
+
+    group.advanceMs(GroupUnderTest.QUIET_MS);
+
+    assertThat(group.state()).isEqualTo("CompletingRebalance");
+    assertThat(group.group().heapBytes()).isLessThan(joined + 100);
+  }
+
+  @Test
   void theResponsesToALeaderShareTheListOfMembers() {
     var leader = group.tell(join());
     group.tell(join());

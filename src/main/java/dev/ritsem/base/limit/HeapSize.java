@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +42,16 @@ public final class HeapSize {
         }
       };
 
-  private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+  /** Whether to count an object that is reached. */
+  private final Predicate<Object> counts;
 
   private final long max;
 
   /** The bytes of the elements that have been measured to their end. */
   private long counted;
 
-  private HeapSize(long max) {
+  private HeapSize(long max, Predicate<Object> counts) {
+    this.counts = counts;
     this.max = max;
   }
 
@@ -59,7 +62,16 @@ public final class HeapSize {
 
   /** The lesser of {@code max} and the estimate. Takes no longer than for a value of that size. */
   public static long upTo(long max, @Nullable Object value) {
-    return Math.min(max, new HeapSize(max).measure(value));
+    Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    return Math.min(max, new HeapSize(max, seen::add).measure(value));
+  }
+
+  /**
+   * The estimate for a copy that shares no objects, as a replay may make one. It is the same for
+   * equal values. The value must have no cycles.
+   */
+  public static long ofCopy(@Nullable Object value) {
+    return new HeapSize(Long.MAX_VALUE, object -> true).measure(value);
   }
 
   /** A string takes two bytes for each character unless all are in Latin-1. */
@@ -77,7 +89,7 @@ public final class HeapSize {
       return 0;
     } else if (value instanceof Number) {
       return HEADER_BYTES;
-    } else if (!seen.add(value)) {
+    } else if (!counts.test(value)) {
       return 0;
     } else if (value instanceof String text) {
       return ofText(text);

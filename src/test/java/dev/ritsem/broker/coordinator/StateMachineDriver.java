@@ -36,6 +36,8 @@ public final class StateMachineDriver<
 
   private static final long START_MS = 1_700_000_000_000L;
   private static final int STEPS_MAX = 100_000;
+  private static final int UNADMITTED_PART = 20;
+  private static final int UNADMITTED_BYTES = 1_000;
 
   private final String entityId;
   private final MemoryBudget memory = new MemoryBudget(200 << 20);
@@ -52,6 +54,10 @@ public final class StateMachineDriver<
   private ClusterImage image = ClusterImage.EMPTY;
   private long batchBytesMax = Long.MAX_VALUE;
   private long writeBytesMax = Long.MAX_VALUE;
+
+  /** A replay cannot be refused, so it may hardly exceed this. */
+  private long heapBytesMax;
+
   private boolean held;
   private boolean settling;
 
@@ -222,7 +228,13 @@ public final class StateMachineDriver<
         }
       }
     }
+    long admitted = heapBytesMax;
     begin();
+    long replayed = core.machine().heapBytes();
+    if (replayed > admitted + admitted / UNADMITTED_PART + UNADMITTED_BYTES) {
+      throw new AssertionError(
+          "a replay grows %s from %s to %s bytes".formatted(entityId, admitted, replayed));
+    }
   }
 
   /**
@@ -266,6 +278,7 @@ public final class StateMachineDriver<
   }
 
   private void settleUnlessHeld() {
+    heapBytesMax = Math.max(heapBytesMax, core.machine().heapBytes());
     // An answer may lead a test to the next request at once.
     if (settling) {
       return;

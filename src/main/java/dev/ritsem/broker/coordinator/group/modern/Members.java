@@ -70,21 +70,8 @@ public record Members<M extends ModernMember>(
         named);
   }
 
-  /** Without the size, which depends on what the members happen to share. */
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Members<?> members
-        && byId.equals(members.byId)
-        && instances.equals(members.instances);
-  }
-
-  @Override
-  public int hashCode() {
-    return byId.hashCode();
-  }
-
   private static long bytesOf(@Nullable ModernMember member) {
-    return member == null ? 0 : bytesBeside(member.id()) + HeapSize.of(member);
+    return member == null ? 0 : bytesBeside(member.id()) + HeapSize.ofCopy(member);
   }
 
   /** What a member takes beside its records. The names of its timers repeat its id. */

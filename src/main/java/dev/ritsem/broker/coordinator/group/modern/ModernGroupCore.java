@@ -214,9 +214,10 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     M before = predecessor(next.memberId(), next.instanceId());
     if (before == null) {
       output.requireMemory(
-          idBytes + WITH_INDEXES * (Members.bytesBeside(next.memberId()) + HeapSize.of(next)));
+          idBytes + WITH_INDEXES * (Members.bytesBeside(next.memberId()) + HeapSize.ofCopy(next)));
     } else if (!next.equals(before.metadata())) {
-      output.requireMemory(WITH_INDEXES * (HeapSize.of(next) - HeapSize.of(before.metadata())));
+      output.requireMemory(
+          WITH_INDEXES * (HeapSize.ofCopy(next) - HeapSize.ofCopy(before.metadata())));
     }
   }
 
@@ -232,7 +233,8 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     long growth = 0;
     for (Map.Entry<String, T> target : targets.entrySet()) {
       growth +=
-          HeapSize.of(target.getValue()) - HeapSize.of(current.apply(require(target.getKey())));
+          HeapSize.ofCopy(target.getValue())
+              - HeapSize.ofCopy(current.apply(require(target.getKey())));
     }
     return output.hasMemory(2 * WITH_INDEXES * growth);
   }

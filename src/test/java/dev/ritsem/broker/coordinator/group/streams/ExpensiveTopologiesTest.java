@@ -43,6 +43,21 @@ class ExpensiveTopologiesTest {
         .isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
   }
 
+  /** A replay makes a copy of an ID for each record. */
+  @Test
+  void theChargeDoesNotDependOnWhatRecordsShare() {
+    group.topic("in", 1);
+    group.tell(Beat.join("m", "p").running(reading("\u20ac".repeat(255), 1)));
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    group.tell(Beat.of("m", 1));
+    assertThat(group.describe().group().members().get(0).held().isEmpty()).isFalse();
+    long admitted = group.log.machine().heapBytes();
+
+    group.log.reload();
+
+    assertThat(group.log.machine().heapBytes()).isLessThanOrEqualTo(admitted);
+  }
+
   @Test
   void aRefusedJoinLeavesNothingOfItsTopology() {
     group.topic("in", 1);

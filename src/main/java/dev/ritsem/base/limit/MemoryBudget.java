@@ -65,8 +65,8 @@ public final class MemoryBudget {
   /** An account below this part of the durable limit is small. */
   private static final int SMALL_PART = 50;
 
-  /** Against small accounts, metadata and replicas count with at most this part of the room. */
-  private static final int METADATA_PART = 10;
+  /** The part of the room that small accounts always share, and that metadata takes from them. */
+  private static final int FIXED_PART = 10;
 
   /** A follower that is not short has a fifth of its room left, for two leaders at least. */
   private static final int AWAY_PART = 10;
@@ -466,11 +466,10 @@ public final class MemoryBudget {
 
   /**
    * The room that large accounts have left can be gone: replicas have woken or come from another
-   * node, or the failover that it was kept for has happened. That must not shut out the small ones,
-   * so for them, large accounts count with what they hold now, metadata with a fixed part but at
-   * most half of what these leave, and what came from a failed node not at all. What came from
-   * several, and a part of what was copied from leaders, is ignored only while the small accounts
-   * together hold little.
+   * node, the failover that it was kept for has happened, or an estimate was wrong. That must not
+   * shut out the small ones, so they share a fixed part whatever the cause, within the overdraft.
+   * Beyond that part, large accounts count with what they hold now, metadata with a fixed part but
+   * at most half of what these leave, and what came from one failed node not at all.
    */
   private boolean fitsBesideLargeAccounts(String owner, MemoryUse use, long bytes) {
     if (heapIsNearlyFull
@@ -489,12 +488,11 @@ public final class MemoryBudget {
         large += account.held();
       }
     }
-    long fixedPart = durableLimit / METADATA_PART;
-    long ofOneNode = durableLimit / fullReplicationFactor;
-    long ignored =
-        small <= fixedPart
-            ? Math.min(ofFailedNodes() + ofLeaders(), durableLimit)
-            : Math.min(ofFailedNodes(), ofOneNode);
+    long fixedPart = durableLimit / FIXED_PART;
+    if (small <= fixedPart && total.held() + bytes <= limit + limit / OVERDRAFT_PART) {
+      return true;
+    }
+    long ignored = Math.min(ofFailedNodes(), durableLimit / fullReplicationFactor);
     long left = durableLimit - (large - ignored);
     return small <= left - Math.min(fixedPart, left / 2);
   }
@@ -506,18 +504,6 @@ public final class MemoryBudget {
   private long ofFailedNodes() {
     Account unowned = accounts.get(NODE);
     return unowned == null || fullReplicationFactor == 1 ? 0 : unowned.ofCoordinators();
-  }
-
-  /**
-   * The replicated state of logs, up to half of the room. That is enough for a follower that has
-   * caught up until its whole budget was used.
-   */
-  private long ofLeaders() {
-    Account unowned = accounts.get(NODE);
-    return unowned == null || fullReplicationFactor == 1
-        ? 0
-        : Math.min(
-            unowned.of(MemoryUse.PRODUCERS) + unowned.of(MemoryUse.SEGMENTS), durableLimit / 2);
   }
 
   private long afterFailover(String owner) {

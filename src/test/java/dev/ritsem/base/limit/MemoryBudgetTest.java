@@ -113,12 +113,15 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void manyUsersStayWithinTheDurablePart() {
+  void manyUsersExceedTheDurablePartOnlyByWhatSmallOnesShare() {
+    long large = 0;
     for (int user = 0; user < 100; user++) {
-      fill("user-" + user);
+      long bytes = fill("user-" + user).bytes();
+      large += bytes > 16_000 ? bytes : 0;
     }
 
-    assertThat(budget.used()).isEqualTo(800_000);
+    assertThat(large).isLessThanOrEqualTo(800_000);
+    assertThat(budget.used() - large).isEqualTo(80_000);
   }
 
   @Test
@@ -127,6 +130,22 @@ class MemoryBudgetTest {
 
     assertThat(fill("mallory").bytes()).isLessThan(LIMIT / 50);
     assertThat(admits("alice")).isTrue();
+  }
+
+  /** As after a wrong estimate of what a timer or a replay adds. */
+  @ParameterizedTest
+  @ValueSource(strings = {"mallory", MemoryBudget.NODE})
+  void aFewSmallUsersAreServedAfterStateHasDoubledWithoutAdmission(String owner) {
+    budget.charge(owner, MemoryUse.GROUPS).resize(2 * budget.accountLimit());
+
+    for (MemoryUse use : List.of(MemoryUse.GROUPS, MemoryUse.TRANSACTIONS, MemoryUse.PRODUCERS)) {
+      assertThat(budget.admit("alice", use, STEP)).isEmpty();
+    }
+    assertThat(admits(owner)).isFalse();
+    for (int user = 0; user < 200; user++) {
+      fill("user-" + user);
+    }
+    assertThat(budget.used()).isLessThanOrEqualTo(LIMIT + LIMIT / 3);
   }
 
   @Test

@@ -39,6 +39,9 @@ class EntityMemoryTest {
     entity.resize(STEP);
     budget.charge("mallory", MemoryUse.GROUPS).resize(LIMIT / 5 * 4);
     budget.coordinatorsHave(3);
+    for (int user = 0; user < 8; user++) {
+      budget.charge("small-" + user, MemoryUse.PRODUCERS).resize(LIMIT / 100);
+    }
 
     assertThatThrownBy(() -> entity.require("alice", STEP, /* exists= */ false))
         .isInstanceOf(WireException.class);

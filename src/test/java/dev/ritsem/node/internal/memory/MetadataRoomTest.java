@@ -85,7 +85,7 @@ class MetadataRoomTest {
     while (budget.admit("user" + users, MemoryUse.GROUPS, 1_000).isEmpty()) {
       budget.charge("user" + users++, MemoryUse.GROUPS).resize(1_000);
     }
-    assertThat(users).as("half of the last tenth").isEqualTo(160);
+    assertThat(users).as("a tenth of the room").isEqualTo(320);
     assertThat(budget.isExhausted()).isFalse();
   }
 

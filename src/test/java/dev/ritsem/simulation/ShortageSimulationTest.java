@@ -391,8 +391,10 @@ class ShortageSimulationTest {
   void invariantsHoldForManySeeds() {
     List<Outcome> runs = new CopyOnWriteArrayList<>();
     Seeds.forEach(getClass(), 300, seed -> runs.add(run(seed)));
-    assertThat(runs).filteredOn(run -> run.demoted() > 0).hasSizeGreaterThan(30);
-    assertThat(runs).anyMatch(run -> run.selfDownings() > 0);
+    if (!Seeds.isReplay()) {
+      assertThat(runs).filteredOn(run -> run.demoted() > 0).hasSizeGreaterThan(30);
+      assertThat(runs).anyMatch(run -> run.selfDownings() > 0);
+    }
   }
 
   private static Outcome run(long seed) {

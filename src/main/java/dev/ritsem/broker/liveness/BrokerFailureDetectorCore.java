@@ -364,8 +364,9 @@ final class BrokerFailureDetectorCore {
     int silent = 0;
     for (Map.Entry<BrokerId, Session> entry : sessions.entrySet()) {
       Session session = entry.getValue();
-      if (BrokersImage.of(image).isActive(entry.getKey()) && !own.equals(session.member())) {
-        Member member = members.get(session.member());
+      Long uid = memberOf(entry.getKey(), session);
+      if (BrokersImage.of(image).isActive(entry.getKey()) && !own.equals(uid)) {
+        Member member = members.get(uid);
         if (member == null
             || !member.reachable()
             || now - session.heartbeatAt() <= nanos
@@ -376,6 +377,14 @@ final class BrokerFailureDetectorCore {
       }
     }
     return silent > 1;
+  }
+
+  /** Before the first heartbeat, only the registration tells a silent process from a new one. */
+  private @Nullable Long memberOf(BrokerId id, Session session) {
+    BrokerRegistration broker = BrokersImage.of(image).find(id);
+    return session.member() != null || broker == null
+        ? session.member()
+        : (Long) broker.memberUid();
   }
 
   /**

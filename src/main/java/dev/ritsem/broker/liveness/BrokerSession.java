@@ -104,7 +104,8 @@ public final class BrokerSession implements LeadershipLease {
    *     WireException} whose text is for the operator: another cluster's data, or an id that
    *     another broker uses
    */
-  public CompletionStage<BrokerRegistration> register(RegisterBroker request) {
+  public CompletionStage<BrokerRegistration> register(RegisterBroker broker) {
+    RegisterBroker request = broker.ofMember(parts.memberUid());
     // The image may contain the registration before the controller's response arrives.
     parts
         .images()

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.broker.liveness.BrokerFailureDetectorCore.Fence;
 import dev.ritsem.broker.liveness.BrokerFailureDetectorCore.Verdict;
 import dev.ritsem.broker.liveness.ClusterTimings.Profile;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.image.ClusterEvent.ControllerElected;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -375,6 +376,29 @@ class BrokerFailureDetectorCoreTest {
     assertThat(watch.isDeaf(now)).isFalse();
     assertThat(run(3 * HEARTBEAT, 1)).isEmpty();
     assertThat(watch.isDeaf(now)).isTrue();
+  }
+
+  @Test
+  void aControllerThatIsDeafFromItsStartMovesToo() {
+    for (int id = 1; id <= 3; id++) {
+      watch.memberRemoved(100 + id);
+      watch.member(BrokersImage.of(image).find(broker(id)).memberUid(), broker(id), true);
+    }
+    watch.replaceableOn(BrokersImage.of(image).find(broker(1)).memberUid());
+
+    assertThat(run(SESSION + 4 * HEARTBEAT)).isEmpty();
+    assertThat(watch.isDeaf(now)).isTrue();
+  }
+
+  /** As after a restart of the whole cluster. */
+  @Test
+  void aControllerIsNotDeafWhileTheOtherNodesHaveYetToRegister() {
+    watch.replaceableOn(101);
+
+    assertThat(run(SESSION + 4 * HEARTBEAT, 1))
+        .extracting(Fence::broker)
+        .containsExactly(broker(2), broker(3));
+    assertThat(watch.isDeaf(now)).isFalse();
   }
 
   @Test

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The registration of a broker with the controller (KIP-631).
  *
- * @param incarnation random id generated at each start of the broker's process
+ * @param incarnation id generated at each start of the broker's process; see {@link #memberUid}
  * @param epoch assigned by the controller and increased with each registration; requests with an
  *     older one are rejected (STALE_BROKER_EPOCH)
  * @param rack the broker's rack, if configured; replicas are spread over racks
@@ -39,6 +39,11 @@ public record BrokerRegistration(
     if (epoch < 0) {
       throw new IllegalArgumentException("broker epoch " + epoch + " is negative");
     }
+  }
+
+  /** The cluster member that has registered, which is the second half of the incarnation. */
+  public long memberUid() {
+    return incarnation.getLeastSignificantBits();
   }
 
   /** Creates the registration of a broker that is not demoted. */

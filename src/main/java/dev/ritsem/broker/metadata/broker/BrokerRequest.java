@@ -61,6 +61,20 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
           /* hasLogs= */ false);
     }
 
+    /** The request of a cluster member; see {@link BrokerRegistration#memberUid}. */
+    public RegisterBroker ofMember(long memberUid) {
+      return new RegisterBroker(
+          id,
+          clusterId,
+          new UUID(incarnation.getMostSignificantBits(), memberUid),
+          endpoints,
+          rack,
+          logDirs,
+          previousBrokerEpoch,
+          newDirectories,
+          hasLogs);
+    }
+
     /** The request with which a broker that is in use registers again. */
     public RegisterBroker repeated() {
       return new RegisterBroker(

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -32,6 +33,7 @@ final class ObjectScans {
   private final RemoteStorageManager storage;
   private final StorageCalls calls;
   private final RemoteIndexes indexes;
+  private final Predicate<TopicIdPartition> leads;
   private final Clock clock;
   private final Map<RemoteLogSegmentId, CompletableFuture<ScannedObject>> running =
       new ConcurrentHashMap<>();
@@ -53,11 +55,24 @@ final class ObjectScans {
 
   /**
    * @param number how many findings there were before this one
+   * @param mayBeDeleted whether the leader may have deleted the object, unknown to this node so far
    */
-  private record Finding(List<OffsetRange> offsets, long number) {}
+  private record Finding(List<OffsetRange> offsets, long number, boolean mayBeDeleted) {
+    boolean isLike(@Nullable Finding other) {
+      return other != null && offsets.equals(other.offsets) && mayBeDeleted == other.mayBeDeleted;
+    }
+  }
 
+  /**
+   * @param leads whether this node leads a partition
+   */
   ObjectScans(
-      RemoteStorageManager storage, StorageCalls calls, RemoteIndexes indexes, Clock clock) {
+      RemoteStorageManager storage,
+      StorageCalls calls,
+      RemoteIndexes indexes,
+      Predicate<TopicIdPartition> leads,
+      Clock clock) {
+    this.leads = leads;
     this.clock = clock;
     this.storage = storage;
     this.calls = calls;
@@ -203,14 +218,30 @@ final class ObjectScans {
       damage.getOrDefault(partition, new HashMap<>()).remove(id);
       return;
     }
-    damage
-        .computeIfAbsent(partition, first -> new HashMap<>())
-        .put(id, new Finding(scanned.damaged(), findings++));
-    if (known == null || !known.offsets().equals(scanned.damaged())) {
+    boolean lacksEnd =
+        scanned.damaged().stream().anyMatch(one -> one.contains(segment.endOffset()));
+    Finding found = new Finding(scanned.damaged(), findings++, lacksEnd && !leads.test(partition));
+    damage.computeIfAbsent(partition, first -> new HashMap<>()).put(id, found);
+    if (!found.isLike(known)) {
+      log(segment, found);
+    }
+  }
+
+  private static void log(RemoteLogSegmentMetadata segment, Finding found) {
+    RemoteLogSegmentId id = segment.remoteLogSegmentId();
+    if (found.mayBeDeleted()) {
+      logger.warn(
+          "{}: offsets {} cannot be read from the remote segment {} with base offset {}. Unless the"
+              + " leader has just deleted it, check the partition with ritsem verify",
+          id.topicIdPartition().topicPartition(),
+          found.offsets(),
+          id.id(),
+          segment.startOffset());
+    } else {
       logger.error(
           "{}: offsets {} are damaged or missing in the remote segment {} with base offset {}",
-          partition.topicPartition(),
-          scanned.damaged(),
+          id.topicIdPartition().topicPartition(),
+          found.offsets(),
           id.id(),
           segment.startOffset());
     }

@@ -13,6 +13,7 @@ import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.metrics.MetricsSource;
 import dev.ritsem.broker.replication.Partition;
@@ -21,6 +22,7 @@ import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.tier.config.TierSettings;
 import dev.ritsem.broker.tier.metadata.SegmentHistory;
+import dev.ritsem.wire.protocol.WireIds;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashSet;
@@ -132,7 +134,8 @@ public final class TieredStorage {
             parts.sources().clock(),
             (int) Math.max(1, memory / STREAMS_PART / RemoteBatchCache.PART_BYTES));
     this.scans =
-        new ObjectScans(parts.storage(), threads.calls(), indexes, parts.sources().clock());
+        new ObjectScans(
+            parts.storage(), threads.calls(), indexes, this::leads, parts.sources().clock());
     this.deletionChecks =
         new DeletionCheck.Services(
             scans, threads.deletionChecks(), fetchLimit, parts.settings(), parts.sources().clock());
@@ -203,6 +206,12 @@ public final class TieredStorage {
             0,
             CHECK_INTERVAL_MS,
             TimeUnit.MILLISECONDS);
+  }
+
+  private boolean leads(org.apache.kafka.common.TopicIdPartition partition) {
+    TopicImage topic =
+        TopicsImage.of(parts.images().current()).find(WireIds.topicId(partition.topicId()));
+    return topic != null && parts.self().equals(topic.leader(partition.partition()));
   }
 
   /** Ends all work; uploads are interrupted, and repeated by the next leader. Blocks briefly. */

@@ -49,7 +49,8 @@ class CompactedRemoteLogTest {
   private final StorageCalls calls = new StorageCalls(timer);
   private final RemoteIndexes indexes =
       new RemoteIndexes(remote.storage, calls, clock, () -> 1 << 20);
-  private final ObjectScans scans = new ObjectScans(remote.storage, calls, indexes, clock);
+  private final ObjectScans scans =
+      new ObjectScans(remote.storage, calls, indexes, any -> true, clock);
   private final RemoteReader reader =
       new RemoteReader(
           new SegmentStreams(remote.storage, clock, 4),

@@ -60,6 +60,7 @@ class DeletedTieredTopicsTest {
                   remote.storage,
                   calls,
                   new RemoteIndexes(remote.storage, calls, clock, () -> 0),
+                  any -> true,
                   clock),
               remote.metadata,
               new BrokerId(1),

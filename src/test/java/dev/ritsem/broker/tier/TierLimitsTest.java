@@ -169,7 +169,7 @@ class TierLimitsTest {
         new SegmentStreams(remote.storage, clock, 4),
         new StorageCalls(timer),
         indexes,
-        new ObjectScans(remote.storage, new StorageCalls(timer), indexes, clock),
+        new ObjectScans(remote.storage, new StorageCalls(timer), indexes, any -> true, clock),
         new RemoteBatchCache(1 << 20, clock),
         new Downloads(Runnable::run, () -> 10, timer, limit, 1, clock),
         new TierMetrics());

@@ -57,14 +57,14 @@ abstract class TieredPartitionInMemory {
   final StorageCalls calls = new StorageCalls(timer);
   final RemoteIndexes indexes = new RemoteIndexes(remote.storage, calls, clock, () -> 1 << 20);
   Settings settings = Settings.defaults();
-  ObjectScans scans = new ObjectScans(remote.storage, calls, indexes, clock);
+  ObjectScans scans = new ObjectScans(remote.storage, calls, indexes, any -> true, clock);
   RemoteScrubber scrubber = new RemoteScrubber(scans, Runnable::run, () -> settings, clock);
   final TierMetrics readerMetrics = new TierMetrics();
   RemoteReader reader = newReader();
 
   /** From now on the leaders are on a node that has nothing in memory. */
   final void restartNode() {
-    scans = new ObjectScans(remote.storage, calls, indexes, clock);
+    scans = new ObjectScans(remote.storage, calls, indexes, any -> true, clock);
     scrubber = new RemoteScrubber(scans, Runnable::run, () -> settings, clock);
     reader = newReader();
   }

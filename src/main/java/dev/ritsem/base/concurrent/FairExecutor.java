@@ -46,6 +46,9 @@ public final class FairExecutor {
   /** Null if a turn is one task. */
   private final @Nullable LongSupplier sliceTime;
 
+  /** Null unless it decides who is next. Guarded by this. */
+  private final @Nullable UsedTime usedTime;
+
   /** By owner; none is empty. Guarded by this, like all below. */
   private final Map<Object, TreeSet<Place>> waiting = new LinkedHashMap<>();
 
@@ -115,6 +118,18 @@ public final class FairExecutor {
       Comparator<Place> order,
       @Nullable LongSupplier nanos,
       @Nullable LongSupplier sliceTime) {
+    this(target, parallelismMax, deferredMax, order, nanos, sliceTime, null);
+  }
+
+  private FairExecutor(
+      Executor target,
+      IntSupplier parallelismMax,
+      int deferredMax,
+      Comparator<Place> order,
+      @Nullable LongSupplier nanos,
+      @Nullable LongSupplier sliceTime,
+      @Nullable UsedTime usedTime) {
+    this.usedTime = usedTime;
     this.nanos = nanos;
     this.sliceTime = sliceTime;
     this.target = target;
@@ -136,6 +151,18 @@ public final class FairExecutor {
   /** The same, limited only by the threads and the queue of the target. */
   public static FairExecutor inOrder(Executor target) {
     return inOrder(target, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #inOrder}, but the owner that has used the least time is next ({@link UsedTime}).
+   * One with quick tasks then waits for one slow task, and not for one of each other owner.
+   *
+   * @param nanos the time by which tasks are measured, read on their thread
+   */
+  public static FairExecutor leastUsedFirst(
+      Executor target, int parallelismMax, LongSupplier nanos) {
+    return new FairExecutor(
+        target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, nanos, null, new UsedTime());
   }
 
   /**
@@ -279,6 +306,9 @@ public final class FairExecutor {
       if (place.used) {
         return;
       }
+      if (usedTime != null && running == 0) {
+        usedTime.forget();
+      }
       place.task = task;
       place.number = ++entered;
       waiting.computeIfAbsent(place.owner, owner -> new TreeSet<>(order)).add(place);
@@ -385,10 +415,14 @@ public final class FairExecutor {
 
   /** The turn of the next owner, who then is the last one; null if none waits. */
   private synchronized @Nullable Runnable take() {
-    Object owner = turns.take(any -> true);
+    Object owner =
+        usedTime == null || waiting.isEmpty()
+            ? turns.take(any -> true)
+            : usedTime.next(waiting.keySet());
     if (owner == null) {
       return null;
     }
+    turns.remove(owner);
     Runnable task = takeFrom(owner);
     return sliceTime == null ? task : slice(owner, task, sliceTime);
   }
@@ -440,6 +474,10 @@ public final class FairExecutor {
   }
 
   private synchronized void note(Object owner, long tookNanos) {
+    if (usedTime != null) {
+      usedTime.add(owner, tookNanos);
+      return;
+    }
     long before = recentNanosOf(owner);
     recentNanos.remove(owner);
     recentNanos.put(owner, Math.max(tookNanos, before - before / FADING_PART));

@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * Matches the patterns of clients on one thread without other work, so that an expensive one delays
- * only other patterns. Accounts take turns. Thread-safe; does not block.
+ * only other patterns. The account that has used the least time is next. Thread-safe; does not
+ * block.
  */
 public final class PatternThread {
   /** Patterns that wait for the thread; beyond that, the account with the most loses one. */
@@ -34,7 +35,7 @@ public final class PatternThread {
    * @param cpuNanos processor time of the current thread
    */
   public PatternThread(Executor thread, LongSupplier cpuNanos) {
-    this.turns = FairExecutor.inOrder(thread);
+    this.turns = FairExecutor.leastUsedFirst(thread, Integer.MAX_VALUE, cpuNanos);
     this.cpuNanos = cpuNanos;
   }
 

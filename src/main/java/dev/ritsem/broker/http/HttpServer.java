@@ -159,7 +159,7 @@ public final class HttpServer {
                 failureDelayMs),
             new SiteCheck(known, sites.origins(), login.isOpen() && !login.encrypts()),
             connections,
-            UserThreads.allButOne(workers, WORKERS),
+            UserThreads.allButOne(workers, WORKERS, clock::threadCpuNanos),
             new UserLimit("pending requests", PENDING_MAX, PENDING_OF_USER_MAX),
             memory.transients(),
             new BodyTurns(memory.limit() / PART_FOR_BODIES),

@@ -74,7 +74,7 @@ public final class NodeRegistry {
 
   private final Parts parts;
   private final UserThreads threads =
-      new UserThreads(IdleThreads.of("ritsem-registry", THREADS), THREADS);
+      new UserThreads(IdleThreads.of("ritsem-registry", THREADS), THREADS, () -> 0);
   private final OpenCalls calls;
   private final RecentReplies recent;
   private final Limiter<Object> forwarded = new Limiter<>();

@@ -66,7 +66,7 @@ final class PayloadReader {
   private final SchemaCache<NamedSchema, Known> schemas;
   private final int valueBytesMax;
   private final UserThreads threads =
-      new UserThreads(IdleThreads.of("ritsem-validation", THREADS), THREADS);
+      new UserThreads(IdleThreads.of("ritsem-validation", THREADS), THREADS, () -> 0);
 
   /** A batch holds its parsed schemas and its codec's buffers between its turns. */
   private final Limiter<Object> batchesInWork = new Limiter<>();

@@ -66,7 +66,7 @@ public final class ConsoleService implements Service {
                     node.brokers(),
                     node.nodeId(),
                     searching,
-                    new UserThreads(searching, THREADS)::of,
+                    new UserThreads(searching, THREADS, node.clock()::nanoTime)::of,
                     node.clock()),
                 node.memory(),
                 node::history,
@@ -79,7 +79,10 @@ public final class ConsoleService implements Service {
         ConsoleActions.of(
             new ConsoleActions.Parts(
                 node,
-                new UserThreads(IdleThreads.of("ritsem-console-actions", THREADS), THREADS),
+                new UserThreads(
+                    IdleThreads.of("ritsem-console-actions", THREADS),
+                    THREADS,
+                    node.clock()::nanoTime),
                 IdleThreads.of("ritsem-console-connect", THREADS, ACTIONS_WAITING_MAX, 0),
                 () -> ofActions.state().thenCompose(ofActions::connectors),
                 () -> WorkerEndpoints.clients(node.settings()))));

@@ -85,7 +85,7 @@ final class RestRoutes {
                 node.memory(),
                 node.clock(),
                 PatternThread.start(),
-                new UserThreads(threads, RestService.THREADS)));
+                new UserThreads(threads, RestService.THREADS, node.clock()::threadCpuNanos)));
     this.consume = new ConsumerRoutes(node, consumers, quotas);
     this.producers =
         new ProducerPool(

@@ -44,7 +44,12 @@ public final class RestService implements Service {
     Executor threads = IdleThreads.of("ritsem-rest", THREADS);
     ExecutorService decoding = IdleThreads.of("ritsem-rest-records", THREADS);
     Lazy<RestRoutes> paths =
-        new Lazy<>(() -> new RestRoutes(node, threads, new UserThreads(decoding, THREADS)));
+        new Lazy<>(
+            () ->
+                new RestRoutes(
+                    node,
+                    threads,
+                    new UserThreads(decoding, THREADS, node.clock()::threadCpuNanos)));
     node.serve("records over HTTP", PORT, PREFIX, prefix -> paths.get().below(prefix));
     // A forwarded call can be the first use, and arrives on an event loop of the broker.
     node.answer(

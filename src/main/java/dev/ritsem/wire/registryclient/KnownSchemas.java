@@ -123,7 +123,7 @@ final class KnownSchemas {
       Clock clock) {
     this.sources = sources;
     this.schemas = new SchemaCache<>(bytesMax, budget, clock);
-    this.reading = FairExecutor.inOrder(reading, THREADS);
+    this.reading = FairExecutor.leastUsedFirst(reading, THREADS, clock::nanoTime);
     this.wait = wait;
     this.clock = clock;
   }

@@ -256,7 +256,8 @@ class ConsoleLoadTest {
         (broker, api, request, version) ->
             cluster.send(broker, api, request, version).thenApply(ConsoleLoadTest::withBroker);
     List<Runnable> tasks = new ArrayList<>();
-    HttpRoutes routes = views(user -> null, new UserThreads(tasks::add, 2)::of, Runnable::run);
+    HttpRoutes routes =
+        views(user -> null, new UserThreads(tasks::add, 2, () -> 0)::of, Runnable::run);
     List<EmbeddedChannel> channels = new ArrayList<>();
     List<Integer> threads = new ArrayList<>();
 
@@ -374,7 +375,7 @@ class ConsoleLoadTest {
         ConsoleActions.of(
             new ConsoleActions.Parts(
                 node,
-                new UserThreads(schemaTasks::add, 2),
+                new UserThreads(schemaTasks::add, 2, () -> 0),
                 Runnable::run,
                 CompletableFuture::new,
                 List::of)));

@@ -105,7 +105,7 @@ class HttpMemorySimulationTest {
                   0),
               new SiteCheck(Set.of("localhost"), Set.of(), true),
               new OpenConnections(),
-              UserThreads.allButOne(tasks::add, 8),
+              UserThreads.allButOne(tasks::add, 8, () -> 0),
               pending,
               memory.transients(),
               bodies,

@@ -55,7 +55,7 @@ class RequestHeadTest {
               3_600_000),
           new SiteCheck(Set.of("localhost"), Set.of(), true),
           new OpenConnections(),
-          UserThreads.allButOne(Runnable::run, 8),
+          UserThreads.allButOne(Runnable::run, 8, () -> 0),
           new UserLimit("pending requests", 100, 100),
           memory,
           new BodyTurns(1_000),

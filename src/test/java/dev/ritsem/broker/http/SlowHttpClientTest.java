@@ -39,7 +39,7 @@ class SlowHttpClientTest {
   private final SharedBudget<String> memory = new SharedBudget<>(3 * RESPONSE_BYTES);
 
   private InetAddress client = InetAddress.getLoopbackAddress();
-  private UserThreads workers = UserThreads.allButOne(Runnable::run, 8);
+  private UserThreads workers = UserThreads.allButOne(Runnable::run, 8, () -> 0);
 
   private final EmbeddedChannel channel =
       new EmbeddedChannel() {
@@ -189,7 +189,7 @@ class SlowHttpClientTest {
   @Test
   void anonymousClientsOfOneIpv6NetworkShareTheirWorkers() throws Exception {
     List<Runnable> threads = new ArrayList<>();
-    workers = UserThreads.allButOne(threads::add, 2);
+    workers = UserThreads.allButOne(threads::add, 2, () -> 0);
     workers.of("2001:db8:0:0:0:0:0:0").execute(() -> {});
     client = InetAddress.getByName("2001:db8::7");
     open();

@@ -127,6 +127,6 @@ class KeyReadRouteTest {
         new UserMemory(memory),
         new Limiter<>(),
         Runnable::run,
-        new UserThreads(decoding::add, 2));
+        new UserThreads(decoding::add, 2, () -> 0));
   }
 }

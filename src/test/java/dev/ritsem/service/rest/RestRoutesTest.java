@@ -31,7 +31,8 @@ class RestRoutesTest {
                   return method.getName().equals("memory") ? MemoryBudget.unlimited() : null;
                 });
 
-    assertThatThrownBy(() -> new RestRoutes(untilTheMonitor, quick, new UserThreads(quick, 1)))
+    assertThatThrownBy(
+            () -> new RestRoutes(untilTheMonitor, quick, new UserThreads(quick, 1, () -> 0)))
         .isInstanceOf(CancellationException.class);
     assertThat(ofMonitor).singleElement().isNotSameAs(quick);
   }

@@ -87,7 +87,10 @@ final class NodeServiceContext implements ServiceContext {
             new Backoff(RETRY_MS, RETRY_MS_MAX, node.machine().sources().random()));
     this.responses =
         new UserResponses(
-            new UserThreads(IdleThreads.of("ritsem-user-responses", THREADS), THREADS),
+            new UserThreads(
+                IdleThreads.of("ritsem-user-responses", THREADS),
+                THREADS,
+                node.clock()::threadCpuNanos),
             node.memory().transients());
     this.schemas = NodeSchemas.decoders(node, responses);
     this.forwarding = node.cluster().brokers().withOwnConnections();

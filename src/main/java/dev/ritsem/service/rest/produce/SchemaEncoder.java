@@ -81,7 +81,7 @@ public final class SchemaEncoder {
   private final MemoryBudget budget;
   private final Clock clock;
   private final UserThreads workers =
-      new UserThreads(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
+      new UserThreads(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS, () -> 0);
 
   /** A request holds its parsed schemas between its turns, however small it is itself. */
   private final Limiter<Object> requests = new Limiter<>();

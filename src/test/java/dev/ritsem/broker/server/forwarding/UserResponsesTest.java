@@ -22,7 +22,7 @@ class UserResponsesTest {
   private final Queue<Runnable> threads = new ArrayDeque<>();
   private final SharedBudget<String> memory = new SharedBudget<>(1_000);
   private final UserResponses responses =
-      new UserResponses(new UserThreads(threads::add, 2), memory);
+      new UserResponses(new UserThreads(threads::add, 2, () -> 0), memory);
 
   @Test
   void aResponseWaitsOnlyForThoseOfItsUser() {

@@ -74,7 +74,7 @@ class GroupActionsTest {
     ConsoleActions.Parts parts =
         new ConsoleActions.Parts(
             node,
-            UserThreads.allButOne(Runnable::run, 2),
+            UserThreads.allButOne(Runnable::run, 2, () -> 0),
             Runnable::run,
             CompletableFuture::new,
             List::of);

@@ -203,7 +203,7 @@ class RecordActionsTest {
     ConsoleActions.Parts parts =
         new ConsoleActions.Parts(
             node,
-            UserThreads.allButOne(Runnable::run, 2),
+            UserThreads.allButOne(Runnable::run, 2, () -> 0),
             Runnable::run,
             CompletableFuture::new,
             List::of);

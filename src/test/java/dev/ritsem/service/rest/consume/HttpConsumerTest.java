@@ -60,7 +60,7 @@ class HttpConsumerTest {
           null,
           Materializer.matFromSystem(kit.system()),
           clock,
-          new UserThreads(Runnable::run, 1));
+          new UserThreads(Runnable::run, 1, () -> 0));
 
   private final HttpConsumer consumer =
       new HttpConsumer(
@@ -74,7 +74,8 @@ class HttpConsumerTest {
   private final ConsumerRequests requests =
       new ConsumerRequests(
           consumer,
-          new HttpConsumers.Parts(parts, memory, clock, null, new UserThreads(Runnable::run, 2)));
+          new HttpConsumers.Parts(
+              parts, memory, clock, null, new UserThreads(Runnable::run, 2, () -> 0)));
 
   @AfterEach
   void stop() {

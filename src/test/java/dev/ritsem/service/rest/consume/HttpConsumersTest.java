@@ -42,7 +42,7 @@ class HttpConsumersTest {
                   memory,
                   new ManualClock(0),
                   null,
-                  new UserThreads(task -> threadsAreFree.thenRun(task), 2))));
+                  new UserThreads(task -> threadsAreFree.thenRun(task), 2, () -> 0))));
 
   @AfterEach
   void stop() {

@@ -23,7 +23,7 @@ class LocalConsumersTest {
       new LocalConsumers(
           null,
           new HttpConsumers.Parts(
-              null, memory, new ManualClock(0), null, new UserThreads(threads::add, 2)));
+              null, memory, new ManualClock(0), null, new UserThreads(threads::add, 2, () -> 0)));
 
   private CompletableFuture<Reply> commit(String user, String body) {
     return consumers

@@ -86,11 +86,13 @@ public final class HeapGuard {
 
   /**
    * To be called in each loop that builds something. Does nothing outside of {@link
-   * PeakMemory#guarded}. May block for a garbage collection.
+   * PeakMemory#guarded}. May block for a garbage collection. Is also a {@link
+   * TaskAttempt#checkpoint}.
    *
    * @throws PeakMemory.NoMemoryNow if the operation has to end; then also at each later call
    */
   public static void checkpoint() {
+    TaskAttempt.checkpoint();
     Operation operation = CURRENT.get();
     if (operation != null && operation.guard != null) {
       operation.isRefused = operation.isRefused || !operation.guard.mayGoOn(operation);

@@ -117,16 +117,6 @@ public final class PeakMemory implements AutoCloseable {
     return HeapGuard.run(guard, this, work);
   }
 
-  /** The same for a task without a result. */
-  public void runGuarded(Runnable task) {
-    var unused =
-        guarded(
-            () -> {
-              task.run();
-              return true;
-            });
-  }
-
   /**
    * To be called before a buffer is allocated.
    *

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.registry;
 
+import dev.ritsem.base.limit.TaskAttempt;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class CallDeadline {
    * @throws RegistryException if the time is up
    */
   void check() {
+    TaskAttempt.checkpoint();
     if (clock.nanoTime() - startNanos > LIMIT.toNanos()) {
       throw RegistryException.timedOut(
           "Processing the stored versions took more than %s seconds. If this happens again, delete old versions."

@@ -5,12 +5,13 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.Lazy;
+import dev.ritsem.base.limit.AttemptExecutor;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
-import dev.ritsem.base.limit.UserThreads;
+import dev.ritsem.base.limit.TaskAttempt;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
@@ -27,8 +28,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -57,9 +58,6 @@ public final class NodeRegistry {
   /** Recently read schemas get this fraction (1/n) of the memory for all schemas. */
   private static final int RECENT_PART = 4;
 
-  /** Schemas are read and compared beside the event loops. */
-  private static final int THREADS = 2;
-
   /**
    * The calls of one user in flight to the leader. With many users at a time, some share a
    * connection, whose responses arrive in order. {@link OpenCalls} bounds the calls that wait.
@@ -73,8 +71,7 @@ public final class NodeRegistry {
   private static final int IN_WORK_OF_USER_MAX = 4;
 
   private final Parts parts;
-  private final UserThreads threads =
-      new UserThreads(IdleThreads.of("ritsem-registry", THREADS), THREADS, () -> 0);
+  private final AttemptThreads threads;
   private final OpenCalls calls;
   private final RecentReplies recent;
   private final Limiter<Object> forwarded = new Limiter<>();
@@ -100,6 +97,11 @@ public final class NodeRegistry {
       long sizeMax) {}
 
   public NodeRegistry(Parts parts) {
+    this(parts, AttemptThreads.start("ritsem-registry", parts.clock()));
+  }
+
+  NodeRegistry(Parts parts, AttemptThreads threads) {
+    this.threads = threads;
     this.parts = parts;
     this.operations =
         new Lazy<>(() -> RegistryOperations.all(() -> parts.images().current().clusterId()));
@@ -319,21 +321,34 @@ public final class NodeRegistry {
       RegistryOperation operation,
       Caller caller) {
     PeakMemory memory = newPeakMemory(caller.payer());
-    // No parsed schema outlasts a task, so nothing is held while the call waits.
-    Executor workers =
-        task ->
-            workers(caller)
-                .execute(
-                    () -> {
-                      try (memory) {
-                        memory.runGuarded(task);
-                      }
-                    });
-    // One stage: a second would run on the calling event loop if the first had already completed.
-    return state.thenComposeAsync(
-        loaded ->
-            operation.answer().apply(session(call, operation, caller, loaded, workers, memory)),
-        workers);
+    AttemptExecutor workers = new CallWorkers(workers(caller), memory);
+    return state
+        .thenCompose(
+            loaded ->
+                workers.attempt(
+                    () ->
+                        operation
+                            .answer()
+                            .apply(session(call, operation, caller, loaded, workers, memory))))
+        .thenCompose(reply -> reply);
+  }
+
+  /** No parsed schema outlasts an attempt, so nothing is held while the call waits. */
+  private record CallWorkers(AttemptExecutor turns, PeakMemory memory) implements AttemptExecutor {
+    @Override
+    public void execute(Runnable task) {
+      turns.execute(task);
+    }
+
+    @Override
+    public <T> CompletionStage<T> attempt(Supplier<T> task) {
+      return turns.attempt(
+          () -> {
+            try (memory) {
+              return memory.guarded(task::get);
+            }
+          });
+    }
   }
 
   MemoryBudget memory() {
@@ -350,7 +365,7 @@ public final class NodeRegistry {
       RegistryOperation operation,
       Caller caller,
       RegistryState state,
-      Executor workers,
+      AttemptExecutor workers,
       PeakMemory memory) {
     return new RegistrySession(
         call,
@@ -360,6 +375,7 @@ public final class NodeRegistry {
           @Override
           public <R> CompletionStage<R> decide(
               Function<RegistryState, RegistryDecision<R>> decide) {
+            TaskAttempt.throwIfAbandoned();
             return NodeRegistry.this.decide(decide, operation.isRepeatable());
           }
         },
@@ -370,7 +386,7 @@ public final class NodeRegistry {
   }
 
   /** Users take turns, so that one with large schemas does not delay the others. */
-  private Executor workers(Caller caller) {
+  private AttemptExecutor workers(Caller caller) {
     return threads.of(caller.payer());
   }
 

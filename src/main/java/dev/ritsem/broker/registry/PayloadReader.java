@@ -2,11 +2,14 @@ package dev.ritsem.broker.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.HeapExhaustion;
-import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.AttemptExecutor;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.PeakMemory;
-import dev.ritsem.base.limit.UserThreads;
+import dev.ritsem.base.limit.TaskAttempt;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.record.BatchRejected;
@@ -32,15 +35,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds records that cannot be read with their schemas, on threads of its own. Clients take turns.
  */
 final class PayloadReader {
-  private static final int THREADS = 2;
   private static final int BATCHES_OF_USER_MAX = 2;
 
   /** As many errors as the validation of a batch reports. */
@@ -61,12 +63,14 @@ final class PayloadReader {
    */
   private static final int VALUE_PART = 32;
 
+  /** What reading takes for a byte of a key or value, except for JSON of tiny elements. */
+  private static final long READING_BYTES_PER_BYTE = 16;
+
   private final NodeRegistry registry;
   private final Clock clock;
   private final SchemaCache<NamedSchema, Known> schemas;
   private final int valueBytesMax;
-  private final UserThreads threads =
-      new UserThreads(IdleThreads.of("ritsem-validation", THREADS), THREADS, () -> 0);
+  private final AttemptThreads threads;
 
   /** A batch holds its parsed schemas and its codec's buffers between its turns. */
   private final Limiter<Object> batchesInWork = new Limiter<>();
@@ -80,6 +84,11 @@ final class PayloadReader {
   private record Known(String guid, ParsedSchema parsed, long length) {}
 
   PayloadReader(NodeRegistry registry, Clock clock, long schemasBytesMax) {
+    this(registry, clock, schemasBytesMax, AttemptThreads.start("ritsem-validation", clock));
+  }
+
+  PayloadReader(NodeRegistry registry, Clock clock, long schemasBytesMax, AttemptThreads threads) {
+    this.threads = threads;
     this.registry = registry;
     this.clock = clock;
     this.schemas = new SchemaCache<>(schemasBytesMax, registry.memory(), registry.clock());
@@ -108,7 +117,7 @@ final class PayloadReader {
       List<NamedSchema> used,
       RequestAccess client,
       String owner) {
-    Executor place = threads.of(owner);
+    AttemptExecutor place = threads.of(owner);
     Map<NamedSchema, Known> parsed = new HashMap<>();
     CompletionStage<Long> length =
         batchesInWork.acquireWhenFree(owner, BATCHES_OF_USER_MAX, place).thenApply(acquired -> 0L);
@@ -141,7 +150,7 @@ final class PayloadReader {
   }
 
   private CompletionStage<Known> find(
-      NamedSchema schema, RequestAccess client, String owner, Executor place) {
+      NamedSchema schema, RequestAccess client, String owner, AttemptExecutor place) {
     Known known = schemas.find(schema);
     return known != null
         ? CompletableFuture.completedFuture(known)
@@ -150,7 +159,8 @@ final class PayloadReader {
                 ValidationReads.call(ValidationReads.CONTENT, Map.of(), Stream.of(schema)),
                 client,
                 owner)
-            .thenApplyAsync(reply -> parse(schema, RemoteRegistry.read(reply), owner), place);
+            .thenCompose(
+                reply -> place.attempt(() -> parse(schema, RemoteRegistry.read(reply), owner)));
   }
 
   private Known parse(NamedSchema schema, JsonNode content, String owner) {
@@ -175,6 +185,7 @@ final class PayloadReader {
           ErrorCode.INVALID_RECORD,
           "Schema %s, which the records use, is invalid: %.300s".formatted(schema, e.getMessage()));
     }
+    TaskAttempt.throwIfAbandoned();
     // After the release, so that the schema is not charged twice.
     schemas.add(owner, schema, known, known.length());
     return known;
@@ -185,10 +196,14 @@ final class PayloadReader {
     private final boolean keys;
     private final boolean values;
     private final Map<NamedSchema, Known> parsed;
-    private final Executor place;
+    private final AttemptExecutor place;
     private final RecordIterator records;
     private final List<RecordError> errors = new ArrayList<>();
     private final CompletableFuture<List<RecordError>> result = new CompletableFuture<>();
+
+    /** The record whose reading has begun and not ended: the next attempt resumes with it. */
+    private @Nullable LogRecord current;
+
     private int index;
     private long workedNanos;
 
@@ -197,7 +212,7 @@ final class PayloadReader {
         boolean keys,
         boolean values,
         Map<NamedSchema, Known> parsed,
-        Executor place) {
+        AttemptExecutor place) {
       this.keys = keys;
       this.values = values;
       this.parsed = parsed;
@@ -208,42 +223,55 @@ final class PayloadReader {
     }
 
     CompletionStage<List<RecordError>> begin() {
-      place.execute(this::readSlice);
+      readOn();
       return result.whenComplete((read, failure) -> records.close());
     }
 
     // Each failure belongs to the batch.
-    private void readSlice() {
+    private void readOn() {
+      Callbacks.onComplete(
+          place.attempt(this::readSlice),
+          (isDone, failure) -> {
+            if (failure != null) {
+              result.completeExceptionally(failure);
+              HeapExhaustion.report(CompletionCause.of(failure));
+            } else if (isDone) {
+              result.complete(errors);
+            } else {
+              readOn();
+            }
+          });
+    }
+
+    /** Returns whether the batch is done. */
+    private boolean readSlice() {
       long begun = clock.nanoTime();
       BooleanSupplier isTimeUp = () -> workedNanos + (clock.nanoTime() - begun) > WORK_NANOS;
-      try {
-        while (records.hasNext() && errors.size() < ERRORS_MAX) {
-          readNext(isTimeUp);
-          long nanos = clock.nanoTime() - begun;
-          if (workedNanos + nanos > WORK_NANOS) {
-            throw new BatchRejected(
-                ErrorCode.MESSAGE_TOO_LARGE,
-                "Validating the records against their schemas took too long: send smaller batches");
-          }
-          if (nanos > TIME_SLICE_NANOS) {
-            workedNanos += nanos;
-            place.execute(this::readSlice);
-            return;
-          }
+      while ((current != null || records.hasNext()) && errors.size() < ERRORS_MAX) {
+        readNext(isTimeUp);
+        long nanos = clock.nanoTime() - begun;
+        if (workedNanos + nanos > WORK_NANOS) {
+          throw new BatchRejected(
+              ErrorCode.MESSAGE_TOO_LARGE,
+              "Validating the records against their schemas took too long: send smaller batches");
         }
-        result.complete(errors);
-      } catch (RuntimeException | Error e) {
-        result.completeExceptionally(e);
-        HeapExhaustion.report(e);
+        if (nanos > TIME_SLICE_NANOS) {
+          workedNanos += nanos;
+          return false;
+        }
       }
+      return true;
     }
 
     private void readNext(BooleanSupplier isTimeUp) {
-      LogRecord record = records.next();
+      LogRecord record = current == null ? records.next() : current;
+      current = record;
       String problem = keys ? problem(record, true, parsed, isTimeUp) : "";
       if (problem.isEmpty() && values) {
         problem = problem(record, false, parsed, isTimeUp);
       }
+      TaskAttempt.throwIfAbandoned();
+      current = null;
       if (!problem.isEmpty()) {
         errors.add(new RecordError(index, problem));
       }
@@ -271,6 +299,7 @@ final class PayloadReader {
     if (payload == null || schema == null) {
       return "The record has too many headers to find the schema of its %s".formatted(what);
     }
+    TaskAttempt.leaveQuickThreadsFor(READING_BYTES_PER_BYTE * whole.remaining());
     String problem = schema.parsed().problemOf(payload.data(), isTimeUp);
     return problem.isEmpty()
         ? ""

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * @param about what the client gets or does
  * @param changes whether it may change the registry
  * @param options the parameters of the query, and what each does
- * @param answer runs on a worker
+ * @param answer runs on a worker, and may be abandoned and run again until it asks for a change
  */
 public record RegistryOperation(
     String method,

@@ -1,9 +1,9 @@
 package dev.ritsem.broker.registry;
 
+import dev.ritsem.base.limit.AttemptExecutor;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -20,19 +20,21 @@ record RegistrySession(
     SubjectPermissions permissions,
     RegistryState state,
     RegistryWriter writer,
-    Executor workers,
+    AttemptExecutor workers,
     PeakMemory memory,
     long sizeMax,
     CallDeadline deadline) {
-  /** The same with the state of now. */
-  CompletionStage<RegistrySession> again() {
+  /** Answers the call anew, with the state of now. */
+  CompletionStage<RegistryReply> again(
+      Function<RegistrySession, CompletionStage<RegistryReply>> answer) {
     return writer
         .decide(RegistryDecision::of)
-        .thenApplyAsync(
+        .thenApply(
             now ->
                 new RegistrySession(
-                    call, permissions, now, writer, workers, memory, sizeMax, deadline),
-            workers);
+                    call, permissions, now, writer, workers, memory, sizeMax, deadline))
+        .thenCompose(changed -> workers.attempt(() -> answer.apply(changed)))
+        .thenCompose(reply -> reply);
   }
 
   /** Changes the state, and makes the response on a worker. */

@@ -171,7 +171,7 @@ final class SchemaWrites {
                     "Too many concurrent registrations under subject '%s'; try again."
                         .formatted(proposal.subject()));
               }
-              return session.again().thenCompose(changed -> register(changed, attempts - 1));
+              return session.again(changed -> register(changed, attempts - 1));
             },
             session.workers());
   }

@@ -3,6 +3,7 @@ package dev.ritsem.wire.registryclient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.TaskAttempt;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +28,7 @@ record ClusterLookup(RemoteRegistry registry) implements SchemaLookup {
 
   private JsonNode get(String path, Map<String, String> values)
       throws IOException, InterruptedException {
+    TaskAttempt.leaveQuickThreads();
     try {
       // Parsed here, because the reply arrives on an event loop.
       return RemoteRegistry.read(

@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.ritsem.base.limit.TaskAttempt;
 import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -95,8 +96,11 @@ final class JsonSchemaValidator {
     if (steps > STEPS_MAX || depth >= DEPTH_MAX) {
       throw new SchemaLimitException("the schema is too expensive to evaluate for this value");
     }
-    if (++counts % COUNTS_PER_TIME_CHECK == 0 && isTimeUp.getAsBoolean()) {
-      throw new SchemaLimitException("evaluating the schema took too long");
+    if (++counts % COUNTS_PER_TIME_CHECK == 0) {
+      TaskAttempt.checkpoint();
+      if (isTimeUp.getAsBoolean()) {
+        throw new SchemaLimitException("evaluating the schema took too long");
+      }
     }
   }
 

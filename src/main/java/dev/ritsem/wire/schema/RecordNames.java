@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
+import dev.ritsem.base.limit.TaskAttempt;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -35,6 +36,7 @@ public final class RecordNames {
    *     record
    */
   public static Set<String> of(SchemaType type, String text) {
+    TaskAttempt.leaveQuickThreadsFor((long) text.length() * SchemaCache.BYTES_PER_CHARACTER);
     try {
       return switch (type) {
         case AVRO -> ofAvro(members(text));

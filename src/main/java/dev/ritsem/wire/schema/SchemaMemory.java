@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.TaskAttempt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ final class SchemaMemory {
     bytes += more;
     long wanted = bytes * PEAK_PERCENT / 100;
     if (wanted > held) {
+      TaskAttempt.leaveQuickThreadsFor(wanted);
       held = (wanted / STEP_BYTES + 1) * STEP_BYTES;
       try {
         peak.hold(kind, held);

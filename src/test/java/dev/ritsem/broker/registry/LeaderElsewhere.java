@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
@@ -70,6 +71,10 @@ final class LeaderElsewhere {
 
   /** The same with states, for calls that other nodes pass on. */
   NodeRegistry registry(NoStates states) {
+    return registry(states, AttemptThreads.start("registry-test", clock));
+  }
+
+  NodeRegistry registry(NoStates states, AttemptThreads threads) {
     Controller none =
         new Controller() {
           @Override
@@ -102,7 +107,8 @@ final class LeaderElsewhere {
             clock,
             Timers.of(IdleThreads.scheduled("registry-test", 1)),
             memory,
-            1_000_000));
+            1_000_000),
+        threads);
   }
 
   LeaderElsewhere() {

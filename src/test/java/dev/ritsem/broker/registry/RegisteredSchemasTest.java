@@ -1,6 +1,7 @@
 package dev.ritsem.broker.registry;
 
 import static dev.ritsem.testing.Patience.awaitAsserted;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import dev.ritsem.broker.log.config.SchemaValidation.Subjects;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.broker.server.handler.record.TopicSchemas.Payloads;
+import dev.ritsem.testing.ManualAttempts;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.BatchRejected;
 import dev.ritsem.wire.record.BatchRules;
@@ -22,6 +24,7 @@ import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.NamedSchema;
 import dev.ritsem.wire.record.Origin;
 import dev.ritsem.wire.record.ValidatedBatches;
+import dev.ritsem.wire.registryclient.RegistryReply;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,6 +41,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The schemas of records at a node that does not lead the topic of the registry. */
 class RegisteredSchemasTest {
@@ -263,6 +268,79 @@ class RegisteredSchemasTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void expensiveCallsOfManyUsersDoNotDelayAnOrdinaryOne(boolean areLarge) {
+    leader.withoutTopic();
+    ManualAttempts attempts = new ManualAttempts();
+    NodeRegistry registry = leader.registry(new NoStates(), attempts.threads);
+    String slow =
+        IntStream.range(0, 100)
+            .mapToObj("{\"name\":\"f%d\",\"type\":\"int\"}"::formatted)
+            .collect(joining(",", "{\"type\":\"record\",\"name\":\"R\",\"fields\":[", "]}"));
+    String expensive = areLarge ? "\"int\"" + " ".repeat(70_000) : slow;
+    var others =
+        IntStream.range(0, areLarge ? 2 : 32)
+            .mapToObj(user -> check(registry, expensive, "eve" + user))
+            .toList();
+
+    var ordinary = check(registry, "\"int\"", "ada");
+    attempts.runQuick();
+
+    assertThat(ordinary).isCompletedWithValue(200);
+    assertThat(others).noneMatch(CompletableFuture::isDone);
+    attempts.runAll();
+    assertThat(others).allSatisfy(status -> assertThat(status).isCompletedWithValue(200));
+    assertThat(leader.memory.used()).isZero();
+  }
+
+  private CompletableFuture<Integer> check(NodeRegistry registry, String schema, String payer) {
+    RegistryCall call =
+        new RegistryCall(
+            "POST /compatibility/subjects/{subject}/versions",
+            Map.of("subject", "s"),
+            Map.of(),
+            RegistryInMemory.body(schema));
+    return registry.answer(call, ada, payer).thenApply(RegistryReply::status).toCompletableFuture();
+  }
+
+  /** Each expensive record is abandoned at least once, and is still reported once. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void expensiveRecordsOfManyUsersDoNotDelayAnOrdinaryOne(boolean areLarge) {
+    leader.reply =
+        number ->
+            JsonNodeFactory.instance
+                .objectNode()
+                .put(ValidationReads.TYPE, "JSON")
+                .put(ValidationReads.TEXT, "{\"items\":{\"type\":\"integer\"}}")
+                .toString();
+    ManualAttempts attempts = new ManualAttempts();
+    PayloadReader reader =
+        new PayloadReader(leader.registry(), attempts, 1_000_000, attempts.threads);
+    byte[] expensive =
+        ("[" + (areLarge ? " ".repeat(140_000) : "0,".repeat(10_000)) + "true]")
+            .getBytes(StandardCharsets.UTF_8);
+    var others =
+        IntStream.range(0, 50)
+            .mapToObj(user -> reader.read(batch(2, expensive), false, true, FIRST, ada, "e" + user))
+            .map(CompletionStage::toCompletableFuture)
+            .toList();
+
+    var ordinary = reader.read(batch(1, new byte[] {'1'}), false, true, FIRST, ada, "ada");
+    attempts.runQuick();
+
+    assertThat(ordinary).isCompletedWithValue(List.of());
+    assertThat(others).noneMatch(CompletableFuture::isDone);
+    attempts.runAll();
+    assertThat(others)
+        .allSatisfy(
+            errors ->
+                assertThat(errors.getNow(List.of()))
+                    .hasSize(2)
+                    .allMatch(error -> error.toString().contains("integer")));
+  }
+
   private static Clock clock(LongSupplier nanos) {
     return new Clock() {
       @Override
@@ -273,6 +351,11 @@ class RegisteredSchemasTest {
       @Override
       public long nanoTime() {
         return nanos.getAsLong();
+      }
+
+      @Override
+      public long threadCpuNanos() {
+        return 0;
       }
     };
   }

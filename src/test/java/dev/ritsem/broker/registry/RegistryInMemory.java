@@ -2,6 +2,7 @@ package dev.ritsem.broker.registry;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
@@ -220,7 +221,7 @@ final class RegistryInMemory implements RegistryWriter {
             new SubjectPermissions(new RequestAccess(new SomeRequest(user), authorizer)),
             state,
             this,
-            Runnable::run,
+            new AttemptThreads(Runnable::run, Runnable::run, new ManualClock(0)).of(user),
             PeakMemory.uncharged(),
             sizeMax,
             new CallDeadline(clock));

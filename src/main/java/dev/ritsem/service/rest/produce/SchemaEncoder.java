@@ -1,11 +1,12 @@
 package dev.ritsem.service.rest.produce;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.AttemptExecutor;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
-import dev.ritsem.base.limit.UserThreads;
+import dev.ritsem.base.limit.TaskAttempt;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -29,7 +30,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SchemaEncoder {
   private static final int PREFIX_BYTES = 5;
-  private static final int THREADS = 2;
   private static final int REQUESTS_OF_USER_MAX = 2;
 
   /** A request that takes longer is refused. */
@@ -80,14 +79,22 @@ public final class SchemaEncoder {
   private final Function<RequestAccess, RemoteRegistry> registries;
   private final MemoryBudget budget;
   private final Clock clock;
-  private final UserThreads workers =
-      new UserThreads(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS, () -> 0);
+  private final AttemptThreads workers;
 
   /** A request holds its parsed schemas between its turns, however small it is itself. */
   private final Limiter<Object> requests = new Limiter<>();
 
   public SchemaEncoder(
       Function<RequestAccess, RemoteRegistry> registries, MemoryBudget budget, Clock clock) {
+    this(registries, budget, clock, AttemptThreads.start("ritsem-rest-schemas", clock));
+  }
+
+  SchemaEncoder(
+      Function<RequestAccess, RemoteRegistry> registries,
+      MemoryBudget budget,
+      Clock clock,
+      AttemptThreads workers) {
+    this.workers = workers;
     this.budget = budget;
     this.registries = registries;
     this.clock = clock;
@@ -127,7 +134,7 @@ public final class SchemaEncoder {
               .toList());
     }
     RemoteRegistry registry = registries.apply(user);
-    Executor threads = workers.of(owner);
+    AttemptExecutor threads = workers.of(owner);
     Encoding encoding =
         new Encoding(records, new SchemaFinder(registry, topic, threads), user.account());
     return requests
@@ -182,8 +189,8 @@ public final class SchemaEncoder {
           .thenAccept(found -> key = found)
           .thenCompose(found -> lookUp(value, record.value().schema(), "value", valueMemory))
           .thenAccept(found -> value = found)
-          .thenRunAsync(this::runTimeSlice, finder.threads())
-          .thenCompose(ended -> next());
+          .thenCompose(found -> finder.threads().attempt(this::runTimeSlice))
+          .thenCompose(count -> next());
     }
 
     private CompletionStage<Lookup> lookUp(
@@ -193,7 +200,7 @@ public final class SchemaEncoder {
       }
       return finder
           .find(Objects.requireNonNull(choice), part)
-          .thenApplyAsync(found -> parse(choice, found, memory), finder.threads())
+          .thenCompose(found -> finder.threads().attempt(() -> parse(choice, found, memory)))
           .exceptionally(failure -> Lookup.failed(choice, failure));
     }
 
@@ -222,7 +229,8 @@ public final class SchemaEncoder {
       }
     }
 
-    private void runTimeSlice() {
+    /** Returns the number of records that are done. */
+    private int runTimeSlice() {
       long begun = clock.nanoTime();
       BooleanSupplier isTimeUp = () -> workedNanos + (clock.nanoTime() - begun) > WORK_NANOS;
       long nanos = 0;
@@ -238,6 +246,7 @@ public final class SchemaEncoder {
                 record.value().schema() == null ? Lookup.NONE : value,
                 jsonMemory,
                 isTimeUp);
+        TaskAttempt.throwIfAbandoned();
         encodedBytes += encoded.record().bytes();
         if (encodedBytes > ENCODED_BYTES_MAX) {
           throw new HttpException(
@@ -251,6 +260,7 @@ public final class SchemaEncoder {
         nanos = clock.nanoTime() - begun;
       }
       workedNanos += nanos;
+      return done.size();
     }
   }
 
@@ -293,6 +303,7 @@ public final class SchemaEncoder {
               "a value with a schema must not exceed %,d bytes as JSON",
               JSON_BYTES_MAX));
     }
+    TaskAttempt.leaveQuickThreadsFor(ENCODING_BYTES_PER_BYTE * json.remaining());
     try (memory) {
       if (schema.type() == SchemaType.PROTOBUF || json.remaining() > ORDINARY_JSON_BYTES_MAX) {
         memory.hold(PeakMemory.Buffer.SHOWN, ENCODING_BYTES_PER_BYTE * json.remaining());

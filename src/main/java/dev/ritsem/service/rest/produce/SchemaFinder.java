@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.AttemptExecutor;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.SchemaChoice;
 import dev.ritsem.wire.registryclient.RegistryException;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /**
  * Finds the schemas that requests to one topic name.
@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
  * @param registry with the permissions of the user
  * @param threads for reading the names of records from a schema
  */
-record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
+record SchemaFinder(RemoteRegistry registry, String topic, AttemptExecutor threads) {
   private static final int UNPROCESSABLE = 422;
 
   /** The code of REST Proxy for a schema that cannot be used. */
@@ -107,19 +107,22 @@ record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
     Integer id = choice.id();
     CompletionStage<JsonNode> schema =
         id == null ? CompletableFuture.completedFuture(body(choice)) : withId(id, Map.of());
-    return schema.thenApplyAsync(
+    return schema.thenCompose(
         found ->
-            RecordNames.of(typeOf(found), found.path("schema").asText("")).stream()
-                .findFirst()
-                .map(
-                    name ->
-                        choice.strategy() == SchemaChoice.Strategy.RECORD_NAME
-                            ? name
-                            : topic + "-" + name)
-                .orElseThrow(
-                    () ->
-                        unusable(choice.strategy() + " requires the text or id of a named schema")),
-        threads);
+            threads.attempt(
+                () ->
+                    RecordNames.of(typeOf(found), found.path("schema").asText("")).stream()
+                        .findFirst()
+                        .map(
+                            name ->
+                                choice.strategy() == SchemaChoice.Strategy.RECORD_NAME
+                                    ? name
+                                    : topic + "-" + name)
+                        .orElseThrow(
+                            () ->
+                                unusable(
+                                    choice.strategy()
+                                        + " requires the text or id of a named schema"))));
   }
 
   private static JsonNode body(SchemaChoice choice) {

@@ -14,6 +14,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.format.TypedRecord;
+import dev.ritsem.testing.ManualAttempts;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
@@ -46,6 +47,11 @@ class SchemaEncoderTest {
     public long nanoTime() {
       return TimeUnit.SECONDS.toNanos(seconds.incrementAndGet());
     }
+
+    @Override
+    public long threadCpuNanos() {
+      return 0;
+    }
   }
 
   private final SchemaEncoder encoder =
@@ -71,6 +77,47 @@ class SchemaEncoderTest {
   @Test
   void aRequestThatTakesTooLongIsRefused() {
     assertThatThrownBy(() -> encode(12)).hasMessageContaining("send fewer records per request");
+  }
+
+  @Test
+  void expensiveValuesOfManyUsersDoNotDelayAnOrdinaryOne() {
+    RegistryReply any =
+        RegistryReply.json(Map.of("subject", "rides-value", "schemaType", "JSON", "schema", "{}"));
+    ManualAttempts attempts = new ManualAttempts();
+    SchemaEncoder shared =
+        new SchemaEncoder(
+            user ->
+                new RemoteRegistry(
+                    (broker, api, request, version) ->
+                        CompletableFuture.completedFuture(any.toEnvelope()),
+                    new BrokerId(1)),
+            MemoryBudget.unlimited(),
+            attempts,
+            attempts.threads);
+    String expensive = "[" + "0,".repeat(10_000) + "0]";
+    var others =
+        IntStream.range(0, 50).mapToObj(i -> encodeJson(shared, "e" + i, expensive)).toList();
+
+    var ordinary = encodeJson(shared, "ada", "1");
+    attempts.runQuick();
+
+    assertThat(ordinary).isCompleted();
+    assertThat(others).noneMatch(CompletableFuture::isDone);
+    attempts.runAll();
+    assertThat(others)
+        .allSatisfy(
+            one ->
+                assertThat(one.getNow(List.of())).singleElement().matches(r -> r.fault() == null));
+  }
+
+  private static CompletableFuture<List<EncodedRecord>> encodeJson(
+      SchemaEncoder encoder, String user, String value) {
+    TypedRecord record =
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.JSON)
+            .typed(new RecordToWrite(0, null, UTF_8.encode(value), List.of(), null));
+    return encoder
+        .encode(new RequestAccess(new SomeRequest(user), null), user, "rides", List.of(record))
+        .toCompletableFuture();
   }
 
   @Test

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.service.rest.format.SchemaChoice;
 import dev.ritsem.service.rest.format.SchemaChoice.Strategy;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.schema.SchemaType;
@@ -23,7 +25,7 @@ class SchemaFinderTest {
                   CompletableFuture.failedFuture(new IllegalStateException("was called")),
               new BrokerId(1)),
           "rides",
-          Runnable::run);
+          new AttemptThreads(Runnable::run, Runnable::run, new ManualClock(0)).of("ada"));
 
   @Test
   void aTextThatIsTooLong() {

@@ -7,10 +7,14 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The body of one request while it arrives. Its bytes belong to a budget that all users share, from
- * the first byte until the response. On the event loop.
+ * The body of one request. Its bytes belong to a budget that all users share. Until a handler gets
+ * them, the budget can take them back, so nothing else may refer to them; then they are pinned. On
+ * the event loop, except for {@link #handOver}.
  */
 final class HttpBody {
   /** What a client gets before it has sent anything. */
@@ -23,15 +27,21 @@ final class HttpBody {
 
   private static final int PART_BYTES_MIN = 64;
 
+  /** Such a body is never refused: the number of pending requests bounds them. */
+  private static final int SMALL_BYTES_MAX = 8_192;
+
   private final int bytesMax;
 
   /** The length that the client has announced; 0 if it has not. */
   private final int announced;
 
   private final SharedBudget<String>.Claim claim;
-  private final CompletableFuture<byte[]> whole = new CompletableFuture<>();
+  private final CompletableFuture<Integer> whole = new CompletableFuture<>();
 
-  /** Only the first {@code length} bytes have a meaning. */
+  /** The whole body while it waits for its handler; null before and after. */
+  private final AtomicReference<byte @Nullable []> waiting = new AtomicReference<>();
+
+  /** The body while it arrives. Only the first {@code length} bytes have a meaning. */
   private byte[] bytes = {};
 
   private int length;
@@ -67,7 +77,9 @@ final class HttpBody {
     content.readBytes(bytes, length, more);
     length += more;
     if (part instanceof LastHttpContent) {
-      whole.complete(length == bytes.length ? bytes : Arrays.copyOf(bytes, length));
+      waiting.set(length == bytes.length ? bytes : Arrays.copyOf(bytes, length));
+      bytes = new byte[0];
+      whole.complete(length);
     }
   }
 
@@ -81,18 +93,41 @@ final class HttpBody {
     }
   }
 
-  /** All bytes, or an {@link HttpException}. */
-  CompletionStage<byte[]> whole() {
+  /** The length once all bytes are there, or an {@link HttpException}. */
+  CompletionStage<Integer> whole() {
     return whole;
+  }
+
+  /**
+   * Gives the whole body to a handler, which may keep it until it ends, even if the client leaves.
+   * Thread-safe.
+   *
+   * @throws HttpException if the body has been released, or the user or all users hold too much
+   */
+  <T> CompletionStage<T> handOver(
+      SharedBudget<String> budget, String user, Function<byte[], CompletionStage<T>> handler) {
+    byte[] taken = waiting.getAndSet(null);
+    if (taken == null) {
+      throw HttpException.disconnected();
+    }
+    claim.release();
+    SharedBudget<String>.Claim pinned =
+        taken.length <= SMALL_BYTES_MAX
+            ? budget.pin(user, taken.length)
+            : UserMemory.orRefuse(budget.tryPin(user, taken.length));
+    return CompletableFuture.completedFuture(taken)
+        .thenCompose(handler)
+        .whenComplete((done, failure) -> pinned.release());
   }
 
   boolean isComplete() {
     return whole.isDone();
   }
 
-  /** The bytes are not needed any more. */
+  /** Drops the bytes, unless a handler has them. */
   void release() {
     claim.release();
+    waiting.set(null);
     bytes = new byte[0];
     whole.completeExceptionally(HttpException.disconnected());
   }

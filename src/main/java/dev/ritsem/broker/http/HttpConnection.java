@@ -104,6 +104,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private final Parts parts;
+  private final ResponseTasks responseTasks = new ResponseTasks(workers());
 
   /** Closes the connection if the next step takes too long; null before the start. */
   private @Nullable ScheduledFuture<?> limit;
@@ -179,6 +180,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   public void channelInactive(ChannelHandlerContext context) {
     endLimit();
     endBody();
+    responseTasks.close();
     if (check != null) {
       // A client that has disconnected must not delay others.
       check.leave();
@@ -270,7 +272,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     context.channel().config().setAutoRead(false);
     expectWithin(context, RESPONSE_MS_MAX);
     HttpResponder responder =
-        new HttpResponder(context, request, workers(), stays -> end(context, stays));
+        new HttpResponder(context, request, responseTasks, stays -> end(context, stays));
     boolean shared = parts.sites().allows(request.headers().get(HttpHeaderNames.ORIGIN));
     if (shared) {
       responder.share(request.headers().get(HttpHeaderNames.ORIGIN));
@@ -408,9 +410,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 parts.authorizer() == null || path.permission() == null
                     ? context.executor()
                     : workers());
-    return beforeAnswer(context, request, path, call)
-        .thenApplyAsync(path.answer(), workers())
-        .thenCompose(answered -> answered)
+    return handle(context, request, path, call)
         .whenCompleteAsync((reply, failure) -> endTurn(), context.executor());
   }
 
@@ -467,29 +467,31 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Receives the body, or lets the client send it in parts. */
-  private CompletionStage<HttpCall> beforeAnswer(
+  /** Receives the body, or lets the client send it in parts, and has a worker answer. */
+  private CompletionStage<HttpReply> handle(
       ChannelHandlerContext context,
       HttpRequest request,
       HttpRoute path,
       CompletionStage<HttpCall> call) {
     if (path.body().inParts()) {
       return call.thenApplyAsync(
-          known -> {
-            sendContinue(context, request);
-            return known;
-          },
-          context.executor());
+              known -> {
+                sendContinue(context, request);
+                return known;
+              },
+              context.executor())
+          .thenComposeAsync(path.answer(), workers());
     }
     if (path.isUnsafeGet()) {
       // Reading shows when the client leaves.
       context.channel().config().setAutoRead(true);
-      return call.thenApply(known -> known.watched(context.channel()::isActive));
+      return call.thenApply(known -> known.watched(context.channel()::isActive))
+          .thenComposeAsync(path.answer(), workers());
     }
     return path.body().bytesMax() > 0
         ? call.thenComposeAsync(
             known -> withBody(context, request, path, known), context.executor())
-        : call;
+        : call.thenComposeAsync(path.answer(), workers());
   }
 
   private RequestAccess access(HttpCredentials visitor, KafkaPrincipal user) {
@@ -510,7 +512,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   /** Only now the client may send its body. */
-  private CompletionStage<HttpCall> withBody(
+  private CompletionStage<HttpReply> withBody(
       ChannelHandlerContext context, HttpRequest request, HttpRoute path, HttpCall call) {
     long announced = HttpUtil.getContentLength(request, 0L);
     if (announced > path.body().bytesMax()) {
@@ -527,11 +529,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     body = arriving;
     sendContinue(context, request);
     context.channel().config().setAutoRead(true);
-    return arriving.whole().thenCompose(bytes -> inTurn(context, call.with(bytes)));
+    return arriving
+        .whole()
+        .thenCompose(length -> inTurn(context, call.owner(), length))
+        .thenComposeAsync(
+            begun ->
+                arriving.handOver(
+                    parts.bodies(), call.owner(), bytes -> path.answer().apply(call.with(bytes))),
+            workers());
   }
 
-  private CompletionStage<HttpCall> inTurn(ChannelHandlerContext context, HttpCall call) {
-    BodyTurns.Turn entered = parts.turns().enter(call.owner(), call.body().length);
+  private CompletionStage<Void> inTurn(ChannelHandlerContext context, String user, int bodyBytes) {
+    BodyTurns.Turn entered = parts.turns().enter(user, bodyBytes);
     turn = entered;
     if (!entered.begun().toCompletableFuture().isDone()) {
       ScheduledFuture<?> patience =
@@ -546,7 +555,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                   TimeUnit.SECONDS);
       Callbacks.onComplete(entered.begun(), (begun, failure) -> patience.cancel(false));
     }
-    return entered.begun().thenApply(begun -> call);
+    return entered.begun();
   }
 
   /** Other bodies grow into its memory at once, before this connection is told of its end. */
@@ -583,7 +592,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               context,
               responder,
               parted,
-              workers(),
+              responseTasks,
               parts.bodies().claim(owner, 0, () -> evict(context)));
       dialogue.begin();
     } else if (reply instanceof HttpReply.Events events) {
@@ -618,7 +627,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     context.channel().config().setAutoRead(true);
     new ChannelEventStream(
             context.channel(),
-            workers(),
+            responseTasks,
             parts.bodies().claim(owner, 0, () -> evict(context)),
             () -> parts.users().mayStay(visitor))
         .begin(events);

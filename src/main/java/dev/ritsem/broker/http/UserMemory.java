@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The part of the node's memory budget that the work of HTTP users takes. Thread-safe. */
 public record UserMemory(MemoryBudget budget) {
@@ -23,15 +24,14 @@ public record UserMemory(MemoryBudget budget) {
   /** The same for work that learns later how much it holds, and then resizes its claim. */
   public <T> CompletionStage<T> holding(
       String user, long bytes, Function<SharedBudget<String>.Claim, CompletionStage<T>> work) {
-    SharedBudget<String>.Claim claim = pin(budget.transients(), user, bytes);
+    SharedBudget<String>.Claim claim = orRefuse(budget.transients().tryPin(user, bytes));
     return CompletableFuture.completedFuture(claim)
         .thenCompose(work)
         .whenComplete((done, failure) -> claim.release());
   }
 
-  /** Pins memory, or refuses with status 429. */
-  static SharedBudget<String>.Claim pin(SharedBudget<String> transients, String user, long bytes) {
-    SharedBudget<String>.Claim claim = transients.tryPin(user, bytes);
+  /** Refuses with status 429 if the budget has refused a pin. */
+  static SharedBudget<String>.Claim orRefuse(SharedBudget<String>.@Nullable Claim claim) {
     if (claim == null) {
       throw refusal();
     }

@@ -164,8 +164,8 @@ record ProduceRoutes(
             + objectBytes(records.stream().map(TypedRecord::record))
             + records.stream().mapToLong(TypedRecord::copiedBytes).sum()
             + choiceBytes(records);
-    return waiting.during(
-        call.owner(),
+    return holding(
+        call,
         heldBytes,
         () ->
             topics
@@ -224,9 +224,8 @@ record ProduceRoutes(
       HttpCall call, List<RecordToWrite> records, int sentBytes) {
     int bytes = chargedBytes(sentBytes, records.stream().mapToLong(RecordToWrite::bytes).sum());
     // The number of partitions is known only when the topic exists.
-    return waiting
-        .during(
-            call.owner(),
+    return holding(
+            call,
             heapBytes(records, bytes, 1),
             () -> topics.toWrite(call.access(), call.part("topic")))
         .thenCompose(
@@ -270,16 +269,19 @@ record ProduceRoutes(
   /** Runs a write when the user's quota and share of the heap allow it, and charges its bytes. */
   <T> CompletionStage<T> withinLimits(
       HttpCall call, int bytes, int heapBytes, Supplier<CompletionStage<T>> write) {
-    return waiting
-        .during(
-            call.owner(),
-            heapBytes,
-            () -> quotas.mayWrite(call.access()).thenCompose(may -> write.get()))
+    return holding(
+            call, heapBytes, () -> quotas.mayWrite(call.access()).thenCompose(may -> write.get()))
         .thenApply(
             written -> {
               int unused = quotas.written(call.access(), bytes);
               return written;
             });
+  }
+
+  /** The bytes include the body of the call, which the server has charged already. */
+  private <T> CompletionStage<T> holding(
+      HttpCall call, long bytes, Supplier<CompletionStage<T>> work) {
+    return waiting.during(call.owner(), bytes - call.body().length, work);
   }
 
   /** Tools such as {@code curl --fail} look only at the status. */

@@ -19,7 +19,7 @@ class HttpBodyTest {
     assertThat(inParts(10_000, 1)).isCompletedExceptionally();
   }
 
-  private static CompletionStage<byte[]> inParts(int count, int bytesEach) {
+  private static CompletionStage<Integer> inParts(int count, int bytesEach) {
     HttpBody body =
         new HttpBody(BYTES_MAX, 0, new SharedBudget<String>(BYTES_MAX).claim("user", 0, () -> {}));
     for (int i = 0; i < count && !body.isComplete(); i++) {

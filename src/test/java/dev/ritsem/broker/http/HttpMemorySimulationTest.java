@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -39,8 +40,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Real HTTP connections that compete for a small memory budget. Bytes arrive, handlers end or fail,
- * and clients read, stall or leave in a seeded order. A modest user is always served, and in the
- * end nothing is charged or counted any more.
+ * and clients read, stall or leave in a seeded order. A modest user is always served, the bodies
+ * that handlers and queues hold are charged, and in the end nothing is charged or counted any more.
  */
 @ExtendWith(QuietLogs.class)
 class HttpMemorySimulationTest {
@@ -90,6 +91,9 @@ class HttpMemorySimulationTest {
     /** The ends of handlers, which wait for brokers. */
     private final List<Runnable> handlers = new ArrayList<>();
 
+    /** The bytes of the bodies whose handlers have not ended, by user. */
+    private final Map<String, Long> handledBytes = new HashMap<>();
+
     private final HttpConnection.Parts parts;
 
     Server(Random random) {
@@ -114,13 +118,34 @@ class HttpMemorySimulationTest {
 
     private List<HttpRoute> routes() {
       UserTurns turns = new UserTurns();
-      return List.of(
+      HttpRoute whole =
           turns.of(
               HttpRoute.change(HttpMethod.POST, "/whole", "Works.", HEAVY_BYTES_MAX)
-                  .answerLater(this::work)),
+                  .answerLater(this::work));
+      return List.of(
+          whole.answering(call -> holdingBody(call, whole)),
           HttpRoute.change(HttpMethod.POST, "/parts", "Responds to each part.", HEAVY_BYTES_MAX)
               .receivedInParts()
               .answer(call -> new HttpReply.Dialogue("text/plain", part -> reply(call.owner()))));
+    }
+
+    private CompletionStage<HttpReply> holdingBody(HttpCall call, HttpRoute path) {
+      long bytes = call.body().length;
+      clients.get(Integer.parseInt(call.header("Client").orElseThrow())).handledBytes = bytes;
+      handledBytes.merge(call.owner(), bytes, Long::sum);
+      return path.answer()
+          .apply(call)
+          .whenComplete((reply, failure) -> handledBytes.merge(call.owner(), -bytes, Long::sum));
+    }
+
+    private void assertBodiesAreCharged() {
+      Map<String, Long> charged = memory.transients().byOwner();
+      handledBytes.forEach(
+          (user, bytes) ->
+              assertThat(charged.getOrDefault(user, 0L))
+                  .as("charged to %s, for the bodies of its handlers", user)
+                  .isGreaterThanOrEqualTo(bytes));
+      clients.forEach(client -> client.assertQueuedBodyWasCharged(charged));
     }
 
     private CompletionStage<HttpReply> work(HttpCall call) {
@@ -167,6 +192,7 @@ class HttpMemorySimulationTest {
         } else {
           steps.get(random.nextInt(steps.size())).run();
         }
+        assertBodiesAreCharged();
       }
 
       assertThat(modest.channel.isOpen()).as("the modest user is connected").isTrue();
@@ -218,6 +244,12 @@ class HttpMemorySimulationTest {
     private ByteBuf unsent = Unpooled.EMPTY_BUFFER;
     private int requests;
 
+    /** The body that a handler has got in this step; 0 if none has. */
+    private long handledBytes;
+
+    /** The least that its user was charged since the connection has closed. */
+    private long chargedSinceCloseMin = Long.MAX_VALUE;
+
     Client(Server server, String address) {
       this.server = server;
       this.address = address;
@@ -246,6 +278,17 @@ class HttpMemorySimulationTest {
       return statuses.size() < requests;
     }
 
+    /** A body that reaches its handler after the close was in a queue all that time. */
+    void assertQueuedBodyWasCharged(Map<String, Long> charged) {
+      assertThat(chargedSinceCloseMin)
+          .as("charged to %s while its body waited for a worker", address)
+          .isGreaterThanOrEqualTo(handledBytes);
+      handledBytes = 0;
+      if (!channel.isOpen()) {
+        chargedSinceCloseMin = Math.min(chargedSinceCloseMin, charged.getOrDefault(address, 0L));
+      }
+    }
+
     void addPossibleSteps(List<Runnable> steps) {
       if (channel.hasPendingTasks()) {
         steps.add(channel::runPendingTasks);
@@ -268,8 +311,8 @@ class HttpMemorySimulationTest {
       String path = server.random.nextInt(4) == 0 ? "/parts" : "/whole";
       unsent =
           Unpooled.copiedBuffer(
-              "POST %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %s\r\n\r\n%s"
-                  .formatted(path, length, "x".repeat(length)),
+              "POST %s HTTP/1.1\r\nHost: localhost\r\nClient: %s\r\nContent-Length: %s\r\n\r\n%s"
+                  .formatted(path, server.clients.indexOf(this), length, "x".repeat(length)),
               StandardCharsets.US_ASCII);
       send();
     }

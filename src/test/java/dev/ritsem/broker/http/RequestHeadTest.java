@@ -7,9 +7,12 @@ import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.node.internal.NodeSettings;
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.testing.Seeds;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
@@ -17,19 +20,30 @@ import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a request keeps is charged for as long as it is kept. */
 class RequestHeadTest {
   private static final int MANY = 190;
   private static final int LARGE_BYTES_MIN = 50_000;
+  private static final int BODY_BYTES = 32 << 20;
 
   private final SharedBudget<String> memory = new SharedBudget<>(400_000);
   private final CompletableFuture<HttpReply> work = new CompletableFuture<>();
+
+  /** The tasks that wait for a worker. */
+  private final Queue<Runnable> queued = new ArrayDeque<>();
+
+  private final List<WeakReference<Object>> made = new ArrayList<>();
   private final HttpConnection.Parts parts =
       new HttpConnection.Parts(
           new HttpRoutes(
@@ -39,6 +53,15 @@ class RequestHeadTest {
                   HttpRoute.get("/live", "Streams.").live(call -> work),
                   HttpRoute.get("/idle", "Streams nothing.")
                       .answer(call -> new HttpReply.Events(stream -> {})),
+                  HttpRoute.get("/events", "Streams with its request.")
+                      .answer(call -> new HttpReply.Events(watched(stream -> call.parts()))),
+                  HttpRoute.get("/text", "Sends a long text.")
+                      .answer(
+                          call ->
+                              new HttpReply.LongText(
+                                  "text/plain", watched(List.of("a").iterator()), 1)),
+                  HttpRoute.change(HttpMethod.POST, "/body", "Waits.", BODY_BYTES)
+                      .answerLater(call -> work),
                   HttpRoute.get("/denied", "Asks for a login.")
                       .answerLater(
                           call ->
@@ -55,7 +78,7 @@ class RequestHeadTest {
               3_600_000),
           new SiteCheck(Set.of("localhost"), Set.of(), true),
           new OpenConnections(),
-          UserThreads.allButOne(Runnable::run, 8, () -> 0),
+          UserThreads.allButOne(queued::add, 8, () -> 0),
           new UserLimit("pending requests", 100, 100),
           memory,
           new BodyTurns(1_000),
@@ -96,6 +119,40 @@ class RequestHeadTest {
     EmbeddedChannel channel = send(request);
     leave(channel);
     return List.of(new WeakReference<>(header), new WeakReference<>(channel));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/events", "/text"})
+  void aResponseThatWaitsForAWorkerIsDroppedWithItsConnection(String path) {
+    memory.limitTo(10_000_000);
+    EmbeddedChannel channel = sendToBusyWorkers(request(path, 0));
+    queued.remove().run();
+    channel.runPendingTasks();
+
+    leave(channel);
+    System.gc();
+
+    assertThat(queued).hasSize(1);
+    assertThat(made).singleElement().matches(response -> response.refersTo(null));
+  }
+
+  @Test
+  void aBodyThatWaitsForAWorkerIsFreedByItsEviction() {
+    memory.limitTo(2L * BODY_BYTES);
+    HttpRequest request =
+        request("/body", 0).setMethod(io.netty.handler.codec.http.HttpMethod.POST);
+    EmbeddedChannel channel = sendToBusyWorkers(request);
+
+    long kept =
+        RetainedHeap.growthBy(
+            () -> {
+              channel.writeInbound(
+                  new DefaultLastHttpContent(Unpooled.wrappedBuffer(new byte[BODY_BYTES])));
+              memory.limitTo(1_000);
+            });
+
+    assertThat(queued).hasSize(1);
+    assertThat(kept).isLessThan(BODY_BYTES / 2);
   }
 
   @Test
@@ -157,7 +214,21 @@ class RequestHeadTest {
     return request;
   }
 
+  private <T> T watched(T object) {
+    made.add(new WeakReference<>(object));
+    return object;
+  }
+
   private EmbeddedChannel send(HttpRequest request) {
+    EmbeddedChannel channel = sendToBusyWorkers(request);
+    while (!queued.isEmpty()) {
+      queued.remove().run();
+      channel.runPendingTasks();
+    }
+    return channel;
+  }
+
+  private EmbeddedChannel sendToBusyWorkers(HttpRequest request) {
     EmbeddedChannel channel =
         new EmbeddedChannel(new HttpConnection(parts)) {
           @Override

@@ -290,15 +290,26 @@ public final class SharedBudget<K> {
    * hold little have a reserve, which the others cannot use up.
    */
   public @Nullable Claim tryPin(K owner, long amount) {
-    return tryPin(owner, amount, 0);
+    return tryPin(owner, amount, 0, 1);
+  }
+
+  /**
+   * Like {@link #tryPin}, for what ordinary requests do not need. Only an owner that holds next to
+   * nothing gets it from the reserve, so that a few owners cannot use that up.
+   */
+  public @Nullable Claim tryPinSparingReserve(K owner, long amount) {
+    return tryPin(owner, amount, 0, REST_PART);
   }
 
   /** Like {@link #tryPin}, but the claim itself must fit into the three quarters or the reserve. */
   @Nullable Claim tryPinIfItFits(K owner, long amount) {
-    return tryPin(owner, amount, amount);
+    return tryPin(owner, amount, amount, 1);
   }
 
-  private @Nullable Claim tryPin(K owner, long amount, long mustFit) {
+  /**
+   * @param partOfLittle an owner that would hold more than this part of little gets no reserve
+   */
+  private @Nullable Claim tryPin(K owner, long amount, long mustFit, int partOfLittle) {
     Claim claim = pin(owner, 0);
     change(
         () -> {
@@ -309,7 +320,8 @@ public final class SharedBudget<K> {
           boolean fitsOwner = own < limit / 2 && (own <= little() || own + amount <= limit);
           if (fitsOwner && counted + mustFit < limit - quarter) {
             claim.set(owner, Math.max(1, amount));
-          } else if (own + amount <= little() && pinnedInReserve + amount <= reserve()) {
+          } else if (own + amount <= little() / partOfLittle
+              && pinnedInReserve + amount <= reserve()) {
             claim.ofReserve = amount;
             claim.set(owner, Math.max(1, amount));
           }

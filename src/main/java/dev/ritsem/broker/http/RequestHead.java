@@ -41,7 +41,7 @@ record RequestHead(long bytes, SharedBudget<String> budget, UserLimit pending)
   SharedBudget<String>.Claim pin(String user) {
     return bytes <= ORDINARY_BYTES_MAX
         ? budget.pin(user, bytes)
-        : UserMemory.orRefuse(budget.tryPin(user, bytes));
+        : UserMemory.orRefuse(budget.tryPinSparingReserve(user, bytes));
   }
 
   @Override

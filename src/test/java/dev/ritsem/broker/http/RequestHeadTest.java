@@ -1,8 +1,10 @@
 package dev.ritsem.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.SystemClock;
@@ -186,6 +188,21 @@ class RequestHeadTest {
 
     assertThat(refusal).extracting(response -> response.status().code()).isEqualTo(429);
     assertThat(ordinary.status().code()).isEqualTo(200);
+  }
+
+  @Test
+  void largeHeadsLeaveTheReserveToOthers() {
+    SharedBudget<String> node = new MemoryBudget(116_000_000).transients();
+    RequestHead large = new RequestHead(110_000, node, parts.pending());
+    for (int user = 0; user < 50; user++) {
+      for (int sent = 0; sent < 256; sent++) {
+        String name = "heavy" + user;
+        Throwable unused = catchThrowable(() -> large.pin(name));
+      }
+    }
+
+    assertThat(node.tryPin("light", 6_000_000)).isNotNull();
+    assertThat(large.pin("with a large token").amount()).isPositive();
   }
 
   @Test

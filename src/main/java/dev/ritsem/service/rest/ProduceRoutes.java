@@ -99,6 +99,7 @@ record ProduceRoutes(
   }
 
   private CompletionStage<HttpReply> writeRecords(HttpCall call, @Nullable Integer partition) {
+    topics.refuseUnlessWriter(call.access(), call.part("topic"));
     Optional<List<RecordToWrite>> events = events(call, partition);
     if (events.isPresent()) {
       return writeAll(call, events.get());
@@ -193,6 +194,7 @@ record ProduceRoutes(
   }
 
   private CompletionStage<HttpReply> writeBody(HttpCall call) {
+    topics.refuseUnlessWriter(call.access(), call.part("topic"));
     Integer partition = call.parameter("partition").map(ProduceRoutes::partition).orElse(null);
     Optional<List<RecordToWrite>> events = events(call, partition);
     if (events.isPresent()) {

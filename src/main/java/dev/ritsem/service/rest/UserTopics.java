@@ -40,6 +40,13 @@ record UserTopics(ServiceContext node) {
     return existing(name);
   }
 
+  /** Refuses a user without the Write permission early. The later check audits the others. */
+  void refuseUnlessWriter(RequestAccess user, String name) {
+    if (!user.allowsQuietly(AclOperation.WRITE, ResourceType.TOPIC, name)) {
+      requireWrite(user, name);
+    }
+  }
+
   /** Throws an {@link HttpException} unless the user may write to the topic. */
   private void requireWrite(RequestAccess user, String name) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {

@@ -79,6 +79,9 @@ class RestPermissionsTest {
   void aUserCanDoNoMoreThanWithAKafkaClient() throws Exception {
     assertThat(write("orders", "a").body()).contains("ritsem acls allow --user ada --write orders");
     assertThat(write("missing", "a").statusCode()).as("whether it exists or not").isEqualTo(403);
+    for (String path : List.of("", "/partitions/0")) {
+      assertThat(post("/topics/orders" + path, "{").statusCode()).as("unparsed").isEqualTo(403);
+    }
     assertThat(get("/topics/orders/records").statusCode()).isEqualTo(403);
     assertThat(get("/v3/clusters/" + node.node().clusterId() + "/topics").body())
         .doesNotContain("salaries");

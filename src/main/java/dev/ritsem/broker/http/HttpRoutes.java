@@ -35,7 +35,8 @@ final class HttpRoutes {
    */
   HttpRoutes(List<HttpRoute> served) {
     List<HttpRoute> paths = new ArrayList<>(served);
-    paths.add(HttpRoute.get(OPEN_API, "This description.").answer(call -> describe(served)));
+    Lazy<HttpReply> description = new Lazy<>(() -> describe(served));
+    paths.add(HttpRoute.get(OPEN_API, "This description.").answer(call -> description.get()));
     this.own = new Table(paths);
   }
 

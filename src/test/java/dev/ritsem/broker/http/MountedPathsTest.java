@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,17 @@ class MountedPathsTest {
   @Test
   void twoServicesCannotShareAPrefix() {
     assertThatThrownBy(() -> paths.mount("/kafka", List::of)).hasMessageContaining("/kafka");
+  }
+
+  @Test
+  void theDescriptionIsComputedOnce() {
+    assertThat(description().array()).isSameAs(description().array());
+  }
+
+  private ByteBuffer description() {
+    HttpReply reply =
+        paths.find("GET", "/openapi").path().answer().apply(null).toCompletableFuture().join();
+    return ((HttpReply.Document) reply).body();
   }
 
   private String route(String request) {

@@ -74,7 +74,9 @@ public final class RecordPager {
   /** The rank of the first match that does not fit on the page. */
   private @Nullable Rank cutoff;
 
+  /** Without the other topics: each search may have a state of its own. */
   private ClusterState state;
+
   private long characters;
   private int retries;
   private @Nullable String warning;
@@ -136,7 +138,7 @@ public final class RecordPager {
           "Topic %s has no partition %s".formatted(query.topic(), query.partition()));
     }
     this.reader = reader;
-    this.state = state;
+    this.state = state.showing(query.topic()::equals);
     this.query = query;
     this.schemas = schemas;
     this.clock = clock;
@@ -358,7 +360,7 @@ public final class RecordPager {
     return timers
         .pauseMs(RETRY_PAUSE_MS)
         .thenCompose(over -> reader.state())
-        .thenAccept(current -> state = current);
+        .thenAccept(current -> state = current.showing(query.topic()::equals));
   }
 
   private static CompletionStage<Void> finished() {

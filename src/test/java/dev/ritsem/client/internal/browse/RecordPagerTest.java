@@ -9,7 +9,9 @@ import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.browse.RecordPage.PageRow;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
+import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.testing.SteppingClock;
 import java.nio.ByteBuffer;
@@ -92,6 +94,19 @@ class RecordPagerTest {
         assertThat(all).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(expected);
       }
     }
+  }
+
+  @Test
+  void aSearchKeepsNoOtherTopics() {
+    ClusterState few = reader.state().toCompletableFuture().join();
+    TreeMap<String, ClusterState.Topic> topics = new TreeMap<>(few.topics());
+    topics.put("other", new ClusterState.Topic("other", Uuid.ONE_UUID, false, 1, List.of()));
+    ClusterState many =
+        new ClusterState(
+            few.clusterId(), few.controller(), few.brokers(), topics, few.voters(), few.unknown());
+
+    assertThat(RetainedHeap.of(pager(false, List.of(), many)))
+        .isEqualTo(RetainedHeap.of(pager(false, List.of(), few)));
   }
 
   @Test
@@ -242,6 +257,10 @@ class RecordPagerTest {
   }
 
   private RecordPager pager(boolean backward, List<Long> cursor) {
+    return pager(backward, cursor, reader.state().toCompletableFuture().join());
+  }
+
+  private RecordPager pager(boolean backward, List<Long> cursor, ClusterState state) {
     PageQuery query =
         new PageQuery(
             TOPIC,
@@ -255,13 +274,7 @@ class RecordPagerTest {
             RecordDecoder.AUTO,
             RecordDecoder.AUTO);
     return new RecordPager(
-        reader,
-        reader.state().toCompletableFuture().join(),
-        query,
-        null,
-        clock,
-        (delayMs, task) -> task.run(),
-        Runnable::run);
+        reader, state, query, null, clock, (delayMs, task) -> task.run(), Runnable::run);
   }
 
   private RecordPage finish(RecordPager pager) {

@@ -39,6 +39,9 @@ public final class HeapGuard {
     /** In bytes that the thread has allocated. */
     long nextLook;
 
+    /** Whether it has allocated more than an ordinary one. */
+    boolean isLarge;
+
     boolean hasCollected;
     boolean isRefused;
 
@@ -102,11 +105,24 @@ public final class HeapGuard {
     }
   }
 
+  /**
+   * To be called before each of many parts that leave only garbage behind. An operation stays
+   * ordinary as long as each part is.
+   */
+  public static void beginPart() {
+    checkpoint();
+    Operation operation = CURRENT.get();
+    if (operation != null && operation.guard != null && !operation.isLarge) {
+      operation.nextLook = operation.guard.heap.allocatedByThisThread() + ORDINARY_BYTES;
+    }
+  }
+
   private boolean mayGoOn(Operation operation) {
     long allocated = heap.allocatedByThisThread();
     if (allocated < operation.nextLook) {
       return true;
     }
+    operation.isLarge = true;
     operation.nextLook = allocated + STEP_BYTES;
     if (!heap.isFullerWithGarbageThan(Heap.NEARLY_FULL)) {
       return true;

@@ -1,6 +1,6 @@
 package dev.ritsem.broker.registry;
 
-import dev.ritsem.base.limit.TaskAttempt;
+import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.registryclient.RegistryException;
 import java.time.Duration;
@@ -21,12 +21,12 @@ final class CallDeadline {
   }
 
   /**
-   * Call this before parsing each stored version.
+   * Call this before parsing each stored version, of which nothing may be retained.
    *
    * @throws RegistryException if the time is up
    */
   void check() {
-    TaskAttempt.checkpoint();
+    HeapGuard.beginPart();
     if (clock.nanoTime() - startNanos > LIMIT.toNanos()) {
       throw RegistryException.timedOut(
           "Processing the stored versions took more than %s seconds. If this happens again, delete old versions."

@@ -21,6 +21,44 @@ class HeapGuardTest {
   }
 
   @Test
+  void manyOrdinaryPartsThatRetainNothingAreNeverRefused() {
+    heap.live = 0.99;
+
+    assertThat(completesParts(HeapGuard.ORDINARY_BYTES - 1)).isTrue();
+    assertThat(heap.collections).isZero();
+    assertThat(completesParts(HeapGuard.ORDINARY_BYTES)).isFalse();
+  }
+
+  @Test
+  void anOperationThatHasBeenLargeGetsNoNewAllowance() {
+    heap.live = 0.5;
+
+    assertThat(
+            completes(
+                1,
+                HeapGuard.ORDINARY_BYTES,
+                () -> {
+                  HeapGuard.checkpoint();
+                  HeapGuard.beginPart();
+                  heap.live = 0.99;
+                  heap.allocated += HeapGuard.STEP_BYTES;
+                  HeapGuard.checkpoint();
+                  heap.live = 0.5;
+                }))
+        .isFalse();
+  }
+
+  private boolean completesParts(long bytesEach) {
+    return completes(
+        100,
+        0,
+        () -> {
+          HeapGuard.beginPart();
+          heap.allocated += bytesEach;
+        });
+  }
+
+  @Test
   void garbageIsNoReasonToRefuse() {
     heap.live = 0.5;
 

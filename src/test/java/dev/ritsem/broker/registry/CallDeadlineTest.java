@@ -2,9 +2,15 @@ package dev.ritsem.broker.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.concurrent.Heap;
+import dev.ritsem.base.limit.HeapGuard;
+import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.testing.ManualClock;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +64,45 @@ class CallDeadlineTest {
     assertThat(
             registry.post("/compatibility/subjects/a/versions", RegistryInMemory.body(schema(21))))
         .isEqualTo("200 {\"is_compatible\":true}");
+  }
+
+  /** The versions together leave more garbage than an ordinary operation may allocate. */
+  @Test
+  void aSmallSchemaIsComparedWithManyVersionsWhileTheHeapIsFull() {
+    RegistryInMemory many = new RegistryInMemory();
+    String fields =
+        IntStream.range(0, 50)
+            .mapToObj("{\"name\":\"g%d\",\"type\":\"int\"},"::formatted)
+            .collect(Collectors.joining("", "[", ""));
+    for (int i = 1; i <= 60; i++) {
+      assertThat(many.register("a", schema(i).replace("[", fields))).startsWith("200 ");
+    }
+    HeapGuard guard = new HeapGuard(new AlwaysFull(), new ManualClock(0));
+    PeakMemory memory = new MemoryBudget(100_000_000, guard).newPeakMemory("ada");
+
+    String reply = memory.guarded(() -> many.register("a", schema(61).replace("[", fields)));
+
+    assertThat(reply).startsWith("200 ");
+  }
+
+  private static final class AlwaysFull implements Heap {
+    @Override
+    public boolean isFullerThan(double share) {
+      return true;
+    }
+
+    @Override
+    public boolean isFullerWithGarbageThan(double share) {
+      return true;
+    }
+
+    @Override
+    public long allocatedByThisThread() {
+      return Heap.REAL.allocatedByThisThread();
+    }
+
+    @Override
+    public void collect() {}
   }
 
   private static String schema(int version) {

@@ -68,6 +68,9 @@ final class RecordStream {
   /** For the page so far, which the search keeps between its steps. */
   private final SharedBudget<String>.Claim kept;
 
+  /** The size of that page. A step pins it, because a cancellation does not end the step. */
+  private long pageBytes;
+
   private long sentNanos;
 
   /** The searches of one node, and their steps in progress, by user. */
@@ -229,11 +232,14 @@ final class RecordStream {
       return;
     }
     long begin = clock.nanoTime();
+    kept.resize(0);
+    SharedBudget<String>.Claim inStep = searches.budget.transients().pin(owner, pageBytes);
     PeakMemory memory = new PeakMemory(searches.budget.transients(), owner);
     Callbacks.onComplete(
         running.thenCompose(pager -> pager.next(memory)),
         (page, failure) -> {
           searches.steps.release(owner, 1);
+          inStep.release();
           try (memory) {
             if (failure != null) {
               fail(failure);
@@ -248,7 +254,8 @@ final class RecordStream {
 
   private void advance(RecordPage page, Duration took) {
     if (!page.done()) {
-      kept.resize(page.bytesInMemory());
+      pageBytes = page.bytesInMemory();
+      kept.resize(pageBytes);
     }
     if (search == null) {
       return;

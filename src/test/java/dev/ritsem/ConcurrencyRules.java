@@ -48,6 +48,7 @@ class ConcurrencyRules {
           "base/limit/LruCache",
           "base/limit/MemoryBudget",
           "base/limit/SharedBudget",
+          "base/limit/SharedPins",
           "node/internal/memory/",
           // Probes of progress, which must not wait for a thread that may hang.
           "broker/liveness/ProgressProbe",

@@ -9,6 +9,7 @@ import dev.ritsem.base.limit.AttemptExecutor;
 import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.SharedPins;
 import dev.ritsem.base.limit.TaskAttempt;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -20,6 +21,7 @@ import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.record.SchemaPayload;
 import dev.ritsem.wire.record.ValidatedBatches;
+import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.schema.InvalidSchemaException;
 import dev.ritsem.wire.schema.ParsedSchema;
@@ -69,6 +71,7 @@ final class PayloadReader {
   private final NodeRegistry registry;
   private final Clock clock;
   private final SchemaCache<NamedSchema, Known> schemas;
+  private final SharedPins<NamedSchema, Known> schemasInWork;
   private final int valueBytesMax;
   private final AttemptThreads threads;
 
@@ -92,6 +95,7 @@ final class PayloadReader {
     this.registry = registry;
     this.clock = clock;
     this.schemas = new SchemaCache<>(schemasBytesMax, registry.memory(), registry.clock());
+    this.schemasInWork = new SharedPins<>(registry.memory().transients());
     this.valueBytesMax =
         (int) Math.min(Integer.MAX_VALUE, Math.max(VALUE_BYTES_MIN, schemasBytesMax / VALUE_PART));
   }
@@ -102,6 +106,7 @@ final class PayloadReader {
     if (known != null && !known.guid().equals(guid)) {
       schemas.remove(schema);
     }
+    schemasInWork.forgetIf(schema, held -> !held.guid().equals(guid));
   }
 
   /**
@@ -119,6 +124,7 @@ final class PayloadReader {
       String owner) {
     AttemptExecutor place = threads.of(owner);
     Map<NamedSchema, Known> parsed = new HashMap<>();
+    SharedPins<NamedSchema, Known>.Holder holder = schemasInWork.newHolder(owner);
     CompletionStage<Long> length =
         batchesInWork.acquireWhenFree(owner, BATCHES_OF_USER_MAX, place).thenApply(acquired -> 0L);
     for (NamedSchema schema : used) {
@@ -126,32 +132,42 @@ final class PayloadReader {
           length.thenCompose(
               before ->
                   find(schema, client, owner, place)
-                      .thenApply(known -> hold(parsed, schema, known, before)));
+                      .thenApply(known -> hold(holder, parsed, schema, known, before)));
     }
     return length
         .thenCompose(all -> new Reading(batches, keys, values, parsed, place).begin())
-        .whenComplete((errors, failure) -> batchesInWork.release(owner, 1));
+        .whenComplete(
+            (errors, failure) -> {
+              holder.close();
+              batchesInWork.release(owner, 1);
+            });
   }
 
   /**
-   * Adds a schema to those of a batch, which stay in memory until it is read.
+   * Adds a schema to those of a batch, which stay in memory and are charged until it is read.
    *
    * @param before the length of the others
    * @return the length of all
    */
-  private long hold(Map<NamedSchema, Known> parsed, NamedSchema schema, Known known, long before) {
+  private long hold(
+      SharedPins<NamedSchema, Known>.Holder holder,
+      Map<NamedSchema, Known> parsed,
+      NamedSchema schema,
+      Known known,
+      long before) {
     if (!parsed.isEmpty() && before + known.length() > schemas.charactersMax()) {
       throw new BatchRejected(
           ErrorCode.MESSAGE_TOO_LARGE,
           "The combined size of the records' schemas is too large: send smaller batches");
     }
-    parsed.put(schema, known);
+    parsed.put(
+        schema, holder.hold(schema, known, known.length() * SchemaCache.BYTES_PER_CHARACTER));
     return before + known.length();
   }
 
   private CompletionStage<Known> find(
       NamedSchema schema, RequestAccess client, String owner, AttemptExecutor place) {
-    Known known = schemas.find(schema);
+    Known known = findParsed(schema);
     return known != null
         ? CompletableFuture.completedFuture(known)
         : registry
@@ -159,8 +175,26 @@ final class PayloadReader {
                 ValidationReads.call(ValidationReads.CONTENT, Map.of(), Stream.of(schema)),
                 client,
                 owner)
-            .thenCompose(
-                reply -> place.attempt(() -> parse(schema, RemoteRegistry.read(reply), owner)));
+            .thenCompose(reply -> parseInTurn(schema, reply, owner, place));
+  }
+
+  private @Nullable Known findParsed(NamedSchema schema) {
+    Known cached = schemas.find(schema);
+    return cached != null ? cached : schemasInWork.find(schema);
+  }
+
+  /** The reply is charged while it waits. Another batch may parse the same schema meanwhile. */
+  private CompletionStage<Known> parseInTurn(
+      NamedSchema schema, RegistryReply reply, String owner, AttemptExecutor place) {
+    PeakMemory waiting = PeakMemory.ofWaiting(registry.memory().transients(), owner);
+    waiting.hold(PeakMemory.Buffer.RESPONSE, reply.body().remaining());
+    return place
+        .attempt(
+            () -> {
+              Known known = findParsed(schema);
+              return known != null ? known : parse(schema, RemoteRegistry.read(reply), owner);
+            })
+        .whenComplete((known, failure) -> waiting.close());
   }
 
   private Known parse(NamedSchema schema, JsonNode content, String owner) {
@@ -186,7 +220,7 @@ final class PayloadReader {
           "Schema %s, which the records use, is invalid: %.300s".formatted(schema, e.getMessage()));
     }
     TaskAttempt.throwIfAbandoned();
-    // After the release, so that the schema is not charged twice.
+    // After the release, so that the peak of parsing does not make the budget shed the schema.
     schemas.add(owner, schema, known, known.length());
     return known;
   }

@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
  * against the one that added it. Idle schemas are evicted first, and then those of the heaviest
  * account. The newest is not evicted for others; if it outweighs every other account, it may come
  * on top of the limit. That excess is charged to its account, and the schema is evicted if the
- * memory budget takes it back. Thread-safe.
+ * memory budget takes it back. Work that keeps a schema while it waits must charge it, as with
+ * {@link dev.ritsem.base.limit.SharedPins}. Thread-safe.
  *
  * @param <K> names a schema
  * @param <V> has a schema
  */
 public final class SchemaCache<K, V> {
   /** What a parsed schema takes for each character of its text, roughly. */
-  static final int BYTES_PER_CHARACTER = 20;
+  public static final int BYTES_PER_CHARACTER = 20;
 
   /** Accounts that have left must not keep their share from those that need more. */
   static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -4,6 +4,7 @@ import static dev.ritsem.testing.Patience.awaitAsserted;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.ritsem.base.concurrent.CompletionCause;
@@ -27,6 +28,7 @@ import dev.ritsem.wire.record.ValidatedBatches;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +42,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -129,6 +132,110 @@ class RegisteredSchemasTest {
     assertThat(leader.memory.used())
         .as("only what exceeds the cache, not the peak of parsing")
         .isBetween(3_000_000L, 3_100_000L);
+  }
+
+  @Test
+  void schemasThatTheCacheHasEvictedAreChargedWhileBatchesWait() {
+    WaitingBatches batches = new WaitingBatches();
+
+    var all = IntStream.range(0, 10).mapToObj(id -> batches.begin("eve" + id, id)).toList();
+
+    long waiting = all.stream().filter(one -> !one.isDone()).count();
+    assertThat(leader.memory.used())
+        .isBetween(waiting * WaitingBatches.SCHEMA_BYTES, leader.memory.limit());
+    assertThatThrownBy(() -> all.get(9).getNow(null))
+        .hasCauseInstanceOf(PeakMemory.NoMemoryNow.class);
+    assertThat(batches.read("ada", 20, "\"int\"" + " ".repeat(20_000))).isCompleted();
+    batches.finish();
+    assertThat(all.get(0)).isCompleted();
+    assertThat(leader.memory.used()).isZero();
+  }
+
+  @Test
+  void batchesShareASchemaAndItsChargeAlsoAfterItsEviction() {
+    WaitingBatches batches = new WaitingBatches();
+    List<CompletableFuture<?>> all = new ArrayList<>();
+
+    for (int i = 0; i < 10; i++) {
+      all.add(batches.begin("ada" + i, 1));
+      assertThat(batches.read("ada" + i, 2 + i, WaitingBatches.LARGE)).isCompleted();
+    }
+
+    assertThat(leader.memory.used()).isCloseTo(WaitingBatches.SCHEMA_BYTES, withinPercentage(1));
+    batches.finish();
+    assertThat(all).allSatisfy(one -> assertThat(one).isCompleted());
+    assertThat(leader.memory.used()).isZero();
+  }
+
+  @Test
+  void anIdWithAnotherSchemaIsReadAnewWhileABatchHoldsTheOldOne() {
+    WaitingBatches batches = new WaitingBatches();
+    var unused = batches.begin("ada", 1);
+
+    batches.reader.isNow(FIRST.get(0), "another guid");
+
+    assertThat(batches.read("bob", 1, "\"boolean\"").join().toString()).contains("neither 0 nor 1");
+  }
+
+  @Test
+  void aTextThatWaitsToBeParsedIsCharged() {
+    WaitingBatches batches = new WaitingBatches();
+    leader.reply = number -> WaitingBatches.content(WaitingBatches.LARGE);
+
+    var unused = batches.reader.read(batch(1), false, true, FIRST, ada, "ada");
+    batches.attempts.runQuick();
+
+    assertThat(leader.memory.used()).isGreaterThan(WaitingBatches.LARGE.length());
+    batches.attempts.runAll();
+    assertThat(leader.memory.used()).isZero();
+  }
+
+  /** Batches that have a large schema, of which the cache holds one, and wait for a second. */
+  private final class WaitingBatches {
+    static final String LARGE = "\"int\"" + " ".repeat(150_000);
+    static final long SCHEMA_BYTES = 3_000_000;
+
+    final ManualAttempts attempts = new ManualAttempts();
+    final PayloadReader reader =
+        new PayloadReader(
+            leader.registry(new NoStates(), attempts.threads),
+            attempts,
+            4_000_000,
+            attempts.threads);
+    private final List<CompletableFuture<ApiMessage>> questions = new ArrayList<>();
+
+    static String content(String text) {
+      return JsonNodeFactory.instance
+          .objectNode()
+          .put(ValidationReads.TYPE, "AVRO")
+          .put(ValidationReads.TEXT, text)
+          .toString();
+    }
+
+    CompletableFuture<?> read(String owner, int id, String text) {
+      leader.held = null;
+      leader.reply = number -> content(text);
+      return run(owner, List.of(new NamedSchema(id, null)));
+    }
+
+    CompletableFuture<?> begin(String owner, int id) {
+      CompletableFuture<?> first = read(owner, id, LARGE);
+      leader.held = questions;
+      return first.isCompletedExceptionally()
+          ? first
+          : run(owner, List.of(new NamedSchema(id, null), new NamedSchema(99, null)));
+    }
+
+    private CompletableFuture<?> run(String owner, List<NamedSchema> used) {
+      var errors = reader.read(batch(1), false, true, used, ada, owner).toCompletableFuture();
+      attempts.runAll();
+      return errors;
+    }
+
+    void finish() {
+      questions.forEach(one -> one.complete(RegistryReply.text(content("\"int\"")).toEnvelope()));
+      attempts.runAll();
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.ClientPattern;
+import dev.ritsem.base.limit.TaskAttempt;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,12 @@ final class JsonSchemaPatterns {
 
   /** Characters times sizes: a second at most. */
   private static final long WORK_MAX = 100_000_000;
+
+  /** A match has no checkpoints, and this much takes up to 40 ms. */
+  private static final long QUICK_WORK_MAX = 2_000_000;
+
+  /** A checkpoint costs more than a short match. */
+  private static final long WORK_PER_CHECKPOINT = 100_000;
 
   /** Compiling a pattern takes as long as matching it with so many characters. */
   private static final long COMPILING_WORK = 100;
@@ -88,6 +95,12 @@ final class JsonSchemaPatterns {
     work += more;
     if (work > WORK_MAX) {
       throw new SchemaLimitException("the schema's patterns are too expensive to evaluate");
+    }
+    if (more > QUICK_WORK_MAX) {
+      TaskAttempt.leaveQuickThreads();
+    }
+    if (work / WORK_PER_CHECKPOINT > (work - more) / WORK_PER_CHECKPOINT) {
+      TaskAttempt.checkpoint();
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,21 +74,21 @@ final class ValidationReads {
     String topic = call.value(TOPIC);
     String ofTopic = topic + "-" + call.value(PART);
     Subjects subjects = Subjects.valueOf(call.value(SUBJECTS));
-    Set<String> names = subjects == Subjects.TOPIC ? Set.of() : names(found.content());
-    boolean fits =
+    List<String> names = subjects == Subjects.TOPIC ? List.of() : names(found.content());
+    Set<String> live =
         found.places().values().stream()
             .filter(place -> isLive(session.state(), place))
             .map(SubjectAndVersion::subject)
-            .anyMatch(
-                subject ->
-                    switch (subjects) {
-                      case TOPIC -> subject.equals(ofTopic);
-                      case RECORD -> names.isEmpty() || names.contains(subject);
-                      case TOPIC_RECORD ->
-                          subject.startsWith(topic + "-")
-                              && (names.isEmpty()
-                                  || names.contains(subject.substring(topic.length() + 1)));
-                    });
+            .collect(Collectors.toSet());
+    String prefix = subjects == Subjects.TOPIC_RECORD ? topic + "-" : "";
+    boolean fits;
+    if (subjects == Subjects.TOPIC) {
+      fits = live.contains(ofTopic);
+    } else if (names.isEmpty()) {
+      fits = live.stream().anyMatch(subject -> subject.startsWith(prefix));
+    } else {
+      fits = names.stream().anyMatch(name -> live.contains(prefix + name));
+    }
     return fits
         ? ""
         : "Schema %s is not registered for this topic: register it under subject '%s' first"
@@ -95,21 +96,20 @@ final class ValidationReads {
                 schema,
                 switch (subjects) {
                   case TOPIC -> ofTopic;
-                  case RECORD -> anyOf(names);
-                  case TOPIC_RECORD -> topic + "-" + anyOf(names);
+                  case RECORD, TOPIC_RECORD -> prefix + anyOf(names);
                 });
   }
 
   /** Empty if the records have no names, so that their subject can have any. */
-  private static Set<String> names(SchemaContent content) {
+  private static List<String> names(SchemaContent content) {
     return Stream.of(SchemaType.values())
         .filter(type -> type.name().equals(content.type()))
         .findFirst()
         .map(type -> RecordNames.of(type, content.text()))
-        .orElse(Set.of());
+        .orElse(List.of());
   }
 
-  private static String anyOf(Set<String> names) {
+  private static String anyOf(List<String> names) {
     return names.stream()
         .min(Comparator.naturalOrder())
         .map(ClientNames::kept)

@@ -3,13 +3,9 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.squareup.wire.schema.internal.parser.MessageElement;
-import com.squareup.wire.schema.internal.parser.ProtoFileElement;
-import com.squareup.wire.schema.internal.parser.TypeElement;
 import dev.ritsem.base.limit.TaskAttempt;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +18,7 @@ public final class RecordNames {
   private static final String NAME = "name";
   private static final String NAMESPACE = "namespace";
   private static final String TITLE = "title";
+  private static final Set<String> NAMING = Set.of(NAME, NAMESPACE, TITLE);
 
   private static final JsonFactory JSON = UntrustedJson.factory().build();
 
@@ -33,51 +30,34 @@ public final class RecordNames {
    * @param text in its canonical form; one of a client must have passed {@link
    *     SchemaType#checkSize}
    * @return in the order of the text; empty if the schema has none, as an Avro schema without a
-   *     record
+   *     record. A view: a copy of all names can take 10 MB
    */
-  public static Set<String> of(SchemaType type, String text) {
+  public static List<String> of(SchemaType type, String text) {
     TaskAttempt.leaveQuickThreadsFor((long) text.length() * SchemaCache.BYTES_PER_CHARACTER);
     try {
       return switch (type) {
         case AVRO -> ofAvro(members(text));
         case JSON -> {
           String title = members(text).get(TITLE);
-          yield title == null ? Set.of() : Set.of(title);
+          yield title == null ? List.of() : List.of(title);
         }
-        case PROTOBUF -> ofProtobuf(ProtobufSchema.element("", text, "it"));
+        case PROTOBUF -> ProtobufMessageNames.of(text);
       };
     } catch (IOException | InvalidSchemaException e) {
       // Records with such a schema cannot be read, and so have no names.
-      return Set.of();
+      return List.of();
     }
   }
 
-  private static Set<String> ofAvro(Map<String, String> members) {
+  private static List<String> ofAvro(Map<String, String> members) {
     String name = members.get(NAME);
     String namespace = members.getOrDefault(NAMESPACE, "");
     return name == null
-        ? Set.of()
-        : Set.of(name.contains(".") || namespace.isEmpty() ? name : namespace + "." + name);
+        ? List.of()
+        : List.of(name.contains(".") || namespace.isEmpty() ? name : namespace + "." + name);
   }
 
-  private static Set<String> ofProtobuf(ProtoFileElement file) {
-    Set<String> names = new LinkedHashSet<>();
-    String inPackage = file.getPackageName() == null ? "" : file.getPackageName() + ".";
-    add(inPackage, file.getTypes(), names);
-    return names;
-  }
-
-  private static void add(String before, List<? extends TypeElement> types, Set<String> names) {
-    for (TypeElement type : types) {
-      if (type instanceof MessageElement) {
-        String name = before + type.getName();
-        names.add(name);
-        add(name + ".", type.getNestedTypes(), names);
-      }
-    }
-  }
-
-  /** The members of an object that are strings, without those of inner objects. */
+  /** The strings that name an object, without those of inner objects. */
   private static Map<String, String> members(String text) throws IOException {
     Map<String, String> members = new HashMap<>();
     try (JsonParser json = JSON.createParser(text)) {
@@ -86,7 +66,7 @@ public final class RecordNames {
       }
       while (json.nextToken() == JsonToken.FIELD_NAME) {
         String name = json.currentName();
-        if (json.nextToken() == JsonToken.VALUE_STRING) {
+        if (json.nextToken() == JsonToken.VALUE_STRING && NAMING.contains(name)) {
           members.put(name, json.getText());
         } else {
           json.skipChildren();

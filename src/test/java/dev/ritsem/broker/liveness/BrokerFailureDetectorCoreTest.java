@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -382,12 +383,16 @@ class BrokerFailureDetectorCoreTest {
   void aControllerThatIsDeafFromItsStartMovesToo() {
     for (int id = 1; id <= 3; id++) {
       watch.memberRemoved(100 + id);
-      watch.member(BrokersImage.of(image).find(broker(id)).memberUid(), broker(id), true);
+      watch.member(registeredMember(id), broker(id), true);
     }
-    watch.replaceableOn(BrokersImage.of(image).find(broker(1)).memberUid());
+    watch.replaceableOn(registeredMember(1));
 
     assertThat(run(SESSION + 4 * HEARTBEAT)).isEmpty();
     assertThat(watch.isDeaf(now)).isTrue();
+  }
+
+  private long registeredMember(int id) {
+    return Objects.requireNonNull(BrokersImage.of(image).find(broker(id))).memberUid();
   }
 
   /** As after a restart of the whole cluster. */

@@ -40,7 +40,7 @@ final class KnownSchemas {
   private static final int WANTED_SHARE_MIN = 50;
 
   /** Twice what one account may want, so that its failure leaves room for those of others. */
-  private static final int UNAVAILABLE_MAX = 2 * WANTED_MAX;
+  private static final int FAILURES_MAX = 2 * WANTED_MAX;
 
   /** After a wait was in vain, none follows for this time. */
   private static final long NO_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -99,8 +99,11 @@ final class KnownSchemas {
   private final Function<String, Source> sources;
   private final SchemaCache<Integer, Schema> schemas;
 
-  /** Apart from the schemas, which an outage of the registry must not evict. */
-  private final LruCache<IdOfAccount, Schema> unavailable = new LruCache<>(UNAVAILABLE_MAX);
+  /**
+   * Apart from the schemas, which an outage of the registry must not evict. By account, because
+   * anyone can ask for an id just before it is registered.
+   */
+  private final LruCache<IdOfAccount, Schema> failures = new LruCache<>(FAILURES_MAX);
 
   private final FairExecutor reading;
   private final Duration wait;
@@ -130,15 +133,12 @@ final class KnownSchemas {
 
   /** Null if it has to be read. */
   @Nullable Schema find(String account, int id) {
-    Schema forAll = unlessExpired(schemas.find(id));
-    return forAll != null ? forAll : unlessExpired(unavailable.find(new IdOfAccount(account, id)));
-  }
-
-  private @Nullable Schema unlessExpired(@Nullable Schema schema) {
-    if (schema == null || schema.parsed() != null) {
-      return schema;
+    Schema forAll = schemas.find(id);
+    if (forAll != null) {
+      return forAll;
     }
-    return clock.nanoTime() - schema.untilNanos() < 0 ? schema : null;
+    Schema failure = failures.find(new IdOfAccount(account, id));
+    return failure != null && clock.nanoTime() - failure.untilNanos() < 0 ? failure : null;
   }
 
   /** Requests schemas. The stage completes, without failure, when it is worth to decode again. */
@@ -223,16 +223,15 @@ final class KnownSchemas {
    * cause.
    */
   private void finish(Backlog backlog, int id, Schema schema, boolean concernsAll) {
-    if (!schema.isUnavailable()) {
+    if (schema.parsed() != null) {
       // A schema that was read for another account meanwhile stays.
-      schemas.addUnless(
-          known -> known.parsed() != null, backlog.account, id, schema, schema.length());
+      schemas.addUnless(known -> true, backlog.account, id, schema, schema.length());
     }
     List<CompletableFuture<Void>> done = new ArrayList<>();
     synchronized (this) {
       for (int ended : concernsAll ? List.copyOf(backlog.wanted.keySet()) : List.of(id)) {
-        if (schema.isUnavailable()) {
-          unavailable.put(new IdOfAccount(backlog.account, ended), schema);
+        if (schema.parsed() == null) {
+          failures.put(new IdOfAccount(backlog.account, ended), schema);
         }
         done.add(Objects.requireNonNull(backlog.wanted.remove(ended)));
       }

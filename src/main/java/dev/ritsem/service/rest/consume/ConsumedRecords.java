@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsumedRecords {
   private static final JsonFactory JSON = UntrustedJson.factory().build();
   private static final int UNSUITABLE = 422;
+  private static final int UNAVAILABLE = 503;
 
   private final EmbeddedFormat format;
 
@@ -87,11 +89,15 @@ final class ConsumedRecords {
    *
    * @return false if it does not fit or cannot be written in this format, so the response ends
    *     before it
-   * @throws HttpException if the first one cannot be written
+   * @throws HttpException if the first one cannot be written, or not yet
    */
   boolean add(TopicPartition partition, ReadRecord one) {
     ByteArrayBuilder text = new ByteArrayBuilder();
-    String problem = one.isWhole() ? write(partition, one.record(), text) : "is too large for HTTP";
+    Set<Integer> missingSchemas = new HashSet<>();
+    String problem =
+        one.isWhole()
+            ? write(partition, one.record(), text, missingSchemas)
+            : "is too large for HTTP";
     if (problem == null) {
       if (!isEmpty()) {
         // A comma comes before it, and a bracket behind.
@@ -103,25 +109,37 @@ final class ConsumedRecords {
       bytes.write(text.toByteArray());
       return true;
     }
-    if (isEmpty()) {
-      throw new HttpException(
-          UNSUITABLE,
-          "The record at offset %s of partition %s of %s %s. Skip it with /positions, or use the binary format"
-              .formatted(one.record().offset(), partition.partition(), partition.topic(), problem));
+    if (!isEmpty()) {
+      return false;
     }
-    return false;
+    String record =
+        "record at offset %s of partition %s of %s"
+            .formatted(one.record().offset(), partition.partition(), partition.topic());
+    throw missingSchemas.isEmpty()
+        ? new HttpException(
+            UNSUITABLE,
+            "The %s %s. Skip it with /positions, or use the binary format"
+                .formatted(record, problem))
+        : new HttpException(
+            UNAVAILABLE,
+            "The schema of the %s is not available yet: the schema registry or this node is busy or unavailable. Poll again"
+                .formatted(record));
   }
 
   /** Writes a record; returns why it is not possible, or null. */
   private @Nullable String write(
-      TopicPartition partition, LogRecord record, ByteArrayBuilder text) {
+      TopicPartition partition,
+      LogRecord record,
+      ByteArrayBuilder text,
+      Set<Integer> missingSchemas) {
     try (JsonGenerator json = JSON.createGenerator(text)) {
       json.writeStartObject();
       json.writeStringField("topic", partition.topic());
-      if (!write(json, "key", record.key()) || !write(json, "value", record.value())) {
+      if (!write(json, "key", record.key(), missingSchemas)
+          || !write(json, "value", record.value(), missingSchemas)) {
         return schemas == null
             ? "is not " + format.describe()
-            : "has no registered schema, does not match its schema, or is too large as JSON";
+            : "has no registered schema that you may read, does not match its schema, or is too large as JSON";
       }
       json.writeNumberField("partition", partition.partition());
       json.writeNumberField("offset", record.offset());
@@ -144,9 +162,13 @@ final class ConsumedRecords {
     return null;
   }
 
-  private boolean write(JsonGenerator json, String name, @Nullable ByteBuffer part)
+  private boolean write(
+      JsonGenerator json, String name, @Nullable ByteBuffer part, Set<Integer> missingSchemas)
       throws IOException {
-    String text = schemas == null || part == null ? format.write(part) : decoded(schemas, part);
+    String text =
+        schemas == null || part == null
+            ? format.write(part)
+            : decoded(schemas, part, missingSchemas);
     if (text != null) {
       json.writeFieldName(name);
       json.writeRawValue(text);
@@ -154,8 +176,9 @@ final class ConsumedRecords {
     return text != null;
   }
 
-  private static @Nullable String decoded(SchemaDecoder schemas, ByteBuffer part) {
-    SchemaDecoder.Decoded decoded = schemas.decode(part, new HashSet<>());
+  private static @Nullable String decoded(
+      SchemaDecoder schemas, ByteBuffer part, Set<Integer> missingSchemas) {
+    SchemaDecoder.Decoded decoded = schemas.decode(part, missingSchemas);
     String json = decoded == null ? null : decoded.json();
     return json == null ? null : RecordText.json(json);
   }

@@ -2,12 +2,15 @@ package dev.ritsem.service.rest.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
@@ -16,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -23,33 +28,80 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 class ConsumedRecordsTest {
+  private static final TopicPartition RIDES = new TopicPartition("rides", 0);
+  private static final RegistryReply SCHEMA =
+      RegistryReply.json(Map.of("schema", "[\"null\",\"int\"]"));
+  private static final RegistryReply NOT_FOUND =
+      RegistryReply.of(RegistryException.noSchema("no such schema"));
+
+  private final ManualClock clock = new ManualClock(0);
+  private final ReadRecords seven =
+      ReadRecords.of(
+          MemoryRecords.withRecords(
+                  Compression.NONE, new SimpleRecord(new byte[] {0, 0, 0, 0, 1, 2, 14}))
+              .buffer(),
+          0,
+          List.of(),
+          10_000,
+          PeakMemory.uncharged());
+
   @Test
   void schemasAndPermissionsAreReadBeforeRecordsAreAdded() {
-    ManualClock clock = new ManualClock(0);
-    RemoteRegistry registry =
-        new RemoteRegistry(
-            (broker, api, request, version) ->
-                CompletableFuture.completedFuture(
-                    RegistryReply.json(Map.of("schema", "[\"null\",\"int\"]")).toEnvelope()),
-            new BrokerId(1));
-    SchemaDecoder schemas =
-        SchemaDecoder.of(
-                registry, Duration.ofMinutes(1), 1_000_000, MemoryBudget.unlimited(), clock)
-            .forReader(registry, clock)
-            .inStandardJson();
-    ConsumedRecords records = new ConsumedRecords(EmbeddedFormat.JSON, schemas, 10_000);
-    SimpleRecord seven = new SimpleRecord(new byte[] {0, 0, 0, 0, 1, 2, 14});
-    ReadRecords read =
-        ReadRecords.of(
-            MemoryRecords.withRecords(Compression.NONE, seven).buffer(),
-            0,
-            List.of(),
-            10_000,
-            PeakMemory.uncharged());
+    RemoteRegistry registry = registry(() -> SCHEMA);
+    ConsumedRecords records = prepared(decoder(registry).forReader(registry, clock));
 
-    records.prepare(read).toCompletableFuture().join();
-
-    assertThat(records.add(new TopicPartition("rides", 0), read.records().get(0))).isTrue();
+    assertThat(records.add(RIDES, seven.records().get(0))).isTrue();
     assertThat(new String(records.json(), UTF_8)).contains("\"key\":null,\"value\":{\"int\":7}");
+  }
+
+  @Test
+  void aRecordWhoseSchemaIsNotKnownYetIsToBeRetriedAndNotSkipped() {
+    RemoteRegistry available = registry(() -> SCHEMA);
+    RemoteRegistry unavailable =
+        registry(() -> RegistryReply.of(new RegistryException(500, 50_003, "no leader")));
+
+    assertRefused(new ConsumedRecords(EmbeddedFormat.JSON, decoder(available), 10_000), 503);
+    assertRefused(prepared(decoder(unavailable)), 503);
+    assertRefused(prepared(decoder(available).forReader(unavailable, clock)), 503);
+  }
+
+  @Test
+  void aSchemaThatAnotherAccountHasAskedForTooEarlyIsFound() {
+    AtomicReference<RegistryReply> reply = new AtomicReference<>(NOT_FOUND);
+    SchemaDecoder all = decoder(registry(reply::get));
+    assertRefused(prepared(all.forAccount("eve")), 422);
+
+    reply.set(SCHEMA);
+
+    assertThat(prepared(all.forAccount("ada")).add(RIDES, seven.records().get(0))).isTrue();
+  }
+
+  private void assertRefused(ConsumedRecords records, int status) {
+    assertThatThrownBy(() -> records.add(RIDES, seven.records().get(0)))
+        .isInstanceOfSatisfying(
+            HttpException.class,
+            refusal -> {
+              assertThat(refusal.status()).isEqualTo(status);
+              assertThat(refusal).hasMessageContaining(status == 422 ? "Skip it" : "Poll again");
+            });
+  }
+
+  private ConsumedRecords prepared(SchemaDecoder schemas) {
+    ConsumedRecords records = new ConsumedRecords(EmbeddedFormat.JSON, schemas, 10_000);
+    records.prepare(seven).toCompletableFuture().join();
+    return records;
+  }
+
+  private SchemaDecoder decoder(RemoteRegistry registry) {
+    return SchemaDecoder.of(
+            registry, Duration.ofMinutes(1), 1_000_000, MemoryBudget.unlimited(), clock)
+        .inStandardJson();
+  }
+
+  private static RemoteRegistry registry(Supplier<RegistryReply> reply) {
+    return new RemoteRegistry(
+        (broker, api, request, version) ->
+            CompletableFuture.completedFuture(reply.get().toEnvelope()),
+        new BrokerId(1));
   }
 }

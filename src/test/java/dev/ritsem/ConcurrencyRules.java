@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.Timer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Predicate;
@@ -163,6 +164,25 @@ class ConcurrencyRules {
     assertThat(
             callers(all, call -> Set.of("delayedExecutor", "commonPool").contains(call.getName())))
         .noneMatch(ConcurrencyRules::canRunInANode);
+  }
+
+  /**
+   * Users share these threads, and can make the registry and the brokers respond slowly to them.
+   */
+  @ArchTest
+  static void services_and_schema_lookups_do_not_wait_for_futures(JavaClasses all) {
+    assertThat(
+            callers(
+                all,
+                call ->
+                    call.getTargetOwner().isAssignableTo(Future.class)
+                        && Set.of("get", "join").contains(call.getName())))
+        .filteredOn(
+            type ->
+                Stream.of("service.", "broker.http.", "broker.registry.", "wire.registryclient.")
+                    .anyMatch(type::startsWith))
+        // Its blocking methods are for the serdes of clients.
+        .isSubsetOf("wire.registryclient.RegistryClient");
   }
 
   private static boolean canRunInANode(String type) {

@@ -123,7 +123,16 @@ public final class PeakMemory implements AutoCloseable {
    * @throws NoMemoryNow if {@link SharedBudget#tryPin} refuses; then nothing is held any more
    */
   public void hold(Buffer kind, long bytes) {
-    if (bytes <= unchargedBytesMax || budget == null) {
+    hold(kind, bytes, unchargedBytesMax);
+  }
+
+  /** The same for a buffer with which the operation {@linkplain #ofWaiting waits}. */
+  public void holdWhileWaiting(Buffer kind, long bytes) {
+    hold(kind, bytes, WAITING_BYTES_MAX);
+  }
+
+  private void hold(Buffer kind, long bytes, int freeBytesMax) {
+    if (bytes <= freeBytesMax || budget == null) {
       return;
     }
     Map<Buffer, Long> wanted = largest == null ? new EnumMap<>(Buffer.class) : largest;

@@ -1,7 +1,6 @@
 package dev.ritsem.client.serde;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.registryclient.RegistryClient;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaType;
@@ -94,7 +93,7 @@ public final class AvroSerde {
 
     @Override
     public PayloadReader<T> reader(JsonNode written) throws IOException, InterruptedException {
-      ParsedSchema parsed = client.parse(written, PeakMemory.uncharged()).schema();
+      ParsedSchema parsed = client.parse(written);
       DatumReader<?> reader =
           model.createDatumReader(lenientParser().parse(parsed.text("resolved")), own);
       return (topic, payload) -> {

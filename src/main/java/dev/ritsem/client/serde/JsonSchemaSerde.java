@@ -1,7 +1,6 @@
 package dev.ritsem.client.serde;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.registryclient.RegistryClient;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaType;
@@ -45,7 +44,7 @@ public final class JsonSchemaSerde {
 
     @Override
     public PayloadWriter<T> writer() throws IOException, InterruptedException {
-      ParsedSchema parsed = client.parse(schema(), PeakMemory.uncharged()).schema();
+      ParsedSchema parsed = client.parse(schema());
       return (topic, value) -> {
         byte[] payload = json.serializer().serialize(topic, value);
         String problem = parsed.problemOf(ByteBuffer.wrap(payload));

@@ -1,5 +1,7 @@
 package dev.ritsem.wire.registryclient;
 
+import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.limit.LruCache;
@@ -21,6 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * long as its schemas come quickly. Thread-safe.
  */
 final class KnownSchemas {
-  /** An account uses one at a time, so that another is served whatever its schemas cost. */
+  /** For parsing. An account uses one at a time, so another is served whatever its schemas cost. */
   static final int THREADS = 2;
 
   /** Schemas that wait to be read. An account may have an equal share, or the minimum. */
@@ -48,10 +51,10 @@ final class KnownSchemas {
   /** When a schema that could not be read is requested again. */
   static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Reads one schema from the registry. */
+  /** Reads one schema from the registry, like {@link SchemaLookup#read}. */
   @FunctionalInterface
   interface Source {
-    SchemaLookup.Parsed read(int id) throws IOException, InterruptedException;
+    CompletionStage<SchemaLookup.Parsed> read(int id, Executor threads);
   }
 
   /**
@@ -173,42 +176,41 @@ final class KnownSchemas {
     if (!backlog.isReading && !backlog.wanted.isEmpty()) {
       backlog.isReading = true;
       int id = backlog.wanted.keySet().iterator().next();
-      reading.place(backlog.account).execute(() -> readAndFinish(backlog, id));
+      Executor turns = task -> reading.place(backlog.account).execute(task);
+      turns.execute(() -> readAndFinish(backlog, id, turns));
     }
   }
 
-  private void readAndFinish(Backlog backlog, int id) {
-    Schema schema;
-    boolean concernsAll;
-    try {
-      schema = findOrRead(backlog, id);
-      concernsAll = schema.isUnavailable();
-    } catch (PeakMemory.NoMemoryNow e) {
-      // Smaller ones may fit.
-      schema = failed(reason(e), true);
-      concernsAll = false;
-    }
-    finish(backlog, id, schema, concernsAll);
-  }
-
-  // A schema that is not valid makes the libraries throw many kinds of exceptions and errors.
-  private Schema findOrRead(Backlog backlog, int id) {
+  private void readAndFinish(Backlog backlog, int id, Executor turns) {
     Schema readForAnother = find(backlog.account, id);
     if (readForAnother != null && !readForAnother.isUnavailable()) {
-      return readForAnother;
+      finish(backlog, id, readForAnother, false);
+      return;
     }
-    try {
-      SchemaLookup.Parsed read = sources.apply(backlog.account).read(id);
-      return new Schema(read.schema(), "", 0, read.length(), false);
-    } catch (FileNotFoundException e) {
-      return failed(reason(e), false);
-    } catch (PeakMemory.NoMemoryNow e) {
-      throw e;
-    } catch (RuntimeException | Error e) {
-      HeapExhaustion.report(e);
-      return failed("the schema cannot be used: " + reason(e), false);
-    } catch (IOException | InterruptedException e) {
-      return failed(reason(e), true);
+    Callbacks.onComplete(
+        CompletableFuture.completedFuture(backlog.account)
+            .thenCompose(account -> sources.apply(account).read(id, turns)),
+        (read, failure) -> {
+          if (failure == null) {
+            finish(backlog, id, new Schema(read.schema(), "", 0, read.length(), false), false);
+          } else {
+            fail(backlog, id, CompletionCause.of(failure));
+          }
+        });
+  }
+
+  private void fail(Backlog backlog, int id, Throwable cause) {
+    if (cause instanceof FileNotFoundException) {
+      finish(backlog, id, failed(reason(cause), false), false);
+    } else if (cause instanceof PeakMemory.NoMemoryNow) {
+      // Smaller ones may fit.
+      finish(backlog, id, failed(reason(cause), true), false);
+    } else if (cause instanceof IOException || cause instanceof RejectedExecutionException) {
+      finish(backlog, id, failed(reason(cause), true), true);
+    } else {
+      // A schema that is not valid makes the libraries throw many kinds of exceptions and errors.
+      HeapExhaustion.report(cause);
+      finish(backlog, id, failed("the schema cannot be used: " + reason(cause), false), false);
     }
   }
 

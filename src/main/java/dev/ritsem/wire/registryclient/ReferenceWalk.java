@@ -1,76 +1,145 @@
 package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.schema.ReferencedSchema;
 import dev.ritsem.wire.schema.SchemaType;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
- * Reads the schemas that one schema uses, directly or not. A response of the registry can take
- * megabytes, so only its text and references are kept while the next ones are read. Blocks.
+ * Reads the schemas that one schema uses, directly or not, one after the other. A response of the
+ * registry can take megabytes, so only its text and references are kept, and charged, while the
+ * next ones are read. Does not block.
  */
 final class ReferenceWalk {
+  /** A link with its place in a list. */
+  private static final int LINK_BYTES = 32;
+
+  /** What a name or subject takes besides its characters. */
+  private static final int STRING_BYTES = 80;
+
+  /** See {@link SchemaLookup#requestVersion}. */
+  @FunctionalInterface
+  interface Versions {
+    CompletionStage<SchemaLookup.Response> request(String subject, int version);
+  }
+
   private record Link(String name, String subject, int version) {}
 
-  private record Level(String text, List<Link> links) {}
+  private record Level(String name, String text, Iterator<Link> links) {}
 
-  private final SchemaLookup registry;
+  private final SchemaType type;
+  private final Versions registry;
+  private final Executor threads;
+  private final PeakMemory memory;
   private final Set<String> begun = new HashSet<>();
   private final List<ReferencedSchema> finished = new ArrayList<>();
+
+  /** The schemas whose references are being read, the latest first. */
+  private final Deque<Level> open = new ArrayDeque<>();
 
   /** One copy of each name and subject: every level may repeat those of all others. */
   private final Map<String, String> shared = new HashMap<>();
 
+  /** Of the texts of the references. */
   private long length;
 
-  private ReferenceWalk(SchemaLookup registry) {
+  private long keptBytes;
+
+  private ReferenceWalk(SchemaType type, Versions registry, Executor threads, PeakMemory memory) {
+    this.type = type;
     this.registry = registry;
+    this.threads = threads;
+    this.memory = memory;
   }
 
-  /** Each schema comes after those that it uses. Fails like {@link SchemaLookup#parse}. */
-  static List<ReferencedSchema> usedBy(JsonNode schema, SchemaLookup registry)
-      throws IOException, InterruptedException {
-    ReferenceWalk walk = new ReferenceWalk(registry);
-    walk.follow(walk.linksOf(schema));
-    return List.copyOf(walk.finished);
+  /**
+   * Reads the references of a schema.
+   *
+   * @param threads parse the responses
+   * @param memory is charged until the caller closes it
+   * @return fails with the {@link IOException} of a {@link SchemaLookup.Response}, with {@link
+   *     PeakMemory.NoMemoryNow}, or with an {@link IllegalArgumentException} if the schema exceeds
+   *     a limit
+   */
+  static CompletionStage<SchemaTexts> from(
+      JsonNode schema, Versions registry, Executor threads, PeakMemory memory) {
+    return CompletableFuture.completedFuture(schema)
+        .thenCompose(
+            first -> new ReferenceWalk(typeOf(first), registry, threads, memory).enter("", first));
   }
 
-  private void follow(List<Link> links) throws IOException, InterruptedException {
-    for (Link link : links) {
-      if (begun.add(link.name())) {
-        if (begun.size() > SchemaType.REFERENCES_MAX) {
-          throw new IOException(
-              "the schema references more than %s schemas".formatted(SchemaType.REFERENCES_MAX));
-        }
-        Level used = read(link);
-        follow(used.links());
-        finished.add(new ReferencedSchema(link.name(), used.text()));
-      }
-    }
+  private static SchemaType typeOf(JsonNode schema) {
+    String name = schema.path("schemaType").asText("AVRO");
+    return Stream.of(SchemaType.values())
+        .filter(one -> one.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("unknown schema type " + name));
   }
 
-  private Level read(Link link) throws IOException, InterruptedException {
-    JsonNode schema = registry.version(link.subject(), link.version());
+  private CompletionStage<SchemaTexts> enter(String name, JsonNode schema) {
     String text = schema.path("schema").asText();
-    length += text.length();
+    length += open.isEmpty() ? 0 : text.length();
     if (length > SchemaType.TOTAL_LENGTH_MAX) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT, "its references exceed %,d characters", SchemaType.TOTAL_LENGTH_MAX));
     }
-    return new Level(text, linksOf(schema));
+    keptBytes += (long) Character.BYTES * text.length();
+    open.push(new Level(name, text, linksOf(schema).iterator()));
+    // Without references, nothing is requested, and the caller has had the text anyway.
+    if (!shared.isEmpty()) {
+      memory.holdWhileWaiting(PeakMemory.Buffer.SCHEMA, keptBytes);
+    }
+    return next();
+  }
+
+  private CompletionStage<SchemaTexts> next() {
+    while (true) {
+      Level level = open.element();
+      while (level.links().hasNext()) {
+        Link link = level.links().next();
+        if (begun.add(link.name())) {
+          return follow(link);
+        }
+      }
+      open.pop();
+      if (open.isEmpty()) {
+        return CompletableFuture.completedFuture(
+            new SchemaTexts(type, level.text(), List.copyOf(finished)));
+      }
+      finished.add(new ReferencedSchema(level.name(), level.text()));
+    }
+  }
+
+  private CompletionStage<SchemaTexts> follow(Link link) {
+    if (begun.size() > SchemaType.REFERENCES_MAX) {
+      throw new IllegalArgumentException(
+          "it references more than %s schemas".formatted(SchemaType.REFERENCES_MAX));
+    }
+    return registry
+        .request(link.subject(), link.version())
+        .thenComposeAsync(response -> enter(link.name(), response.jsonOrFail()), threads);
   }
 
   private List<Link> linksOf(JsonNode schema) {
     List<Link> links = new ArrayList<>();
     for (JsonNode reference : schema.path("references")) {
+      keptBytes += LINK_BYTES;
       links.add(
           new Link(
               sharedCopy(reference.path("name")),
@@ -81,6 +150,11 @@ final class ReferenceWalk {
   }
 
   private String sharedCopy(JsonNode text) {
-    return shared.computeIfAbsent(text.asText(), first -> first);
+    return shared.computeIfAbsent(
+        text.asText(),
+        first -> {
+          keptBytes += STRING_BYTES + (long) Character.BYTES * first.length();
+          return first;
+        });
   }
 }

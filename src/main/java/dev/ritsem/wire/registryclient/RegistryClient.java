@@ -2,8 +2,11 @@ package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.limit.BoundedBody;
+import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -21,16 +24,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking client for the HTTP API of Confluent's schema registry. If the registry responds with
- * an error, the cause of the {@link IOException} is a {@link RegistryException}.
+ * A client for the HTTP API of Confluent's schema registry. Its methods block, except those of the
+ * {@link #lookup} that a node uses. If the registry responds with an error, the cause of the {@link
+ * IOException} is a {@link RegistryException}.
  */
-public final class RegistryClient implements SchemaLookup {
+public final class RegistryClient {
   private static final Duration CONNECT = Duration.ofSeconds(2);
   private static final Duration RESPONSE = Duration.ofSeconds(5);
   private static final int RESPONSE_BYTES_MAX = 4_000_000;
@@ -109,7 +116,7 @@ public final class RegistryClient implements SchemaLookup {
     return tls;
   }
 
-  @Override
+  /** The schema with an id. */
   public JsonNode withId(int id) throws IOException, InterruptedException {
     return call("/schemas/ids/" + id, null);
   }
@@ -119,7 +126,7 @@ public final class RegistryClient implements SchemaLookup {
     return call("/schemas/ids/" + id + "?format=serialized", null);
   }
 
-  @Override
+  /** A version of a subject. */
   public JsonNode version(String subject, int version) throws IOException, InterruptedException {
     return call(pathOf(subject) + "/versions/" + version, null);
   }
@@ -137,6 +144,77 @@ public final class RegistryClient implements SchemaLookup {
   /** Adds a schema to a subject, unless the subject has it already. */
   public void register(String subject, JsonNode schema) throws IOException, InterruptedException {
     call(pathOf(subject) + "/versions", schema);
+  }
+
+  /**
+   * Reads the schemas that a schema uses, and parses it.
+   *
+   * @throws RuntimeException if the schema is not valid
+   */
+  public ParsedSchema parse(JsonNode schema) throws IOException, InterruptedException {
+    PeakMemory memory = PeakMemory.uncharged();
+    try {
+      return ReferenceWalk.from(schema, this::versionNow, Runnable::run, memory)
+          .toCompletableFuture()
+          .get()
+          .parse(memory)
+          .schema();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      if (e.getCause() instanceof InterruptedException interrupted) {
+        throw interrupted;
+      }
+      throw new IllegalArgumentException(CompletionCause.of(e).getMessage(), e);
+    }
+  }
+
+  /** On this thread, because asynchronous calls need the application's common pool. */
+  private CompletionStage<SchemaLookup.Response> versionNow(String subject, int version) {
+    try {
+      JsonNode found = version(subject, version);
+      return CompletableFuture.completedFuture(() -> found);
+    } catch (IOException | InterruptedException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** The same registry without blocking. */
+  SchemaLookup lookup() {
+    return new SchemaLookup() {
+      @Override
+      public CompletionStage<Response> requestId(int id) {
+        return get("/schemas/ids/" + id, 0);
+      }
+
+      @Override
+      public CompletionStage<Response> requestVersion(String subject, int version) {
+        return get(pathOf(subject) + "/versions/" + version, 0);
+      }
+    };
+  }
+
+  /** Like {@link #call(String, JsonNode)}, from the registry with an index on. */
+  private CompletionStage<SchemaLookup.Response> get(String path, int index) {
+    URI url = urls.get(index);
+    return http.sendAsync(request(url, path, null), RegistryClient::body)
+        .handle(
+            (response, failure) -> {
+              if (failure == null && response.statusCode() == OK) {
+                return CompletableFuture.<SchemaLookup.Response>completedFuture(
+                    () -> JSON.readTree(response.body()));
+              }
+              IOException error =
+                  failure == null ? error(response) : noResponse(url, CompletionCause.of(failure));
+              return isFinal(error) || index == urls.size() - 1
+                  ? CompletableFuture.<SchemaLookup.Response>completedFuture(
+                      () -> {
+                        throw error;
+                      })
+                  : get(path, index + 1);
+            })
+        .thenCompose(response -> response);
   }
 
   private static String pathOf(String subject) {
@@ -169,6 +247,19 @@ public final class RegistryClient implements SchemaLookup {
 
   private JsonNode call(URI url, String path, @Nullable JsonNode posted)
       throws IOException, InterruptedException {
+    HttpResponse<byte[]> response;
+    try {
+      response = http.send(request(url, path, posted), RegistryClient::body);
+    } catch (IOException e) {
+      throw noResponse(url, e);
+    }
+    if (response.statusCode() != OK) {
+      throw error(response);
+    }
+    return JSON.readTree(response.body());
+  }
+
+  private HttpRequest request(URI url, String path, @Nullable JsonNode posted) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
             .timeout(RESPONSE)
@@ -181,25 +272,27 @@ public final class RegistryClient implements SchemaLookup {
           .header("Content-Type", "application/vnd.schemaregistry.v1+json")
           .POST(HttpRequest.BodyPublishers.ofString(posted.toString()));
     }
-    HttpResponse<byte[]> response;
-    try {
-      response =
-          http.send(request.build(), headers -> new BoundedBody(RESPONSE_BYTES_MAX, RESPONSE));
-    } catch (IOException e) {
-      throw new IOException(
-          "the schema registry at %s:%s does not respond".formatted(url.getHost(), url.getPort()),
-          e);
-    }
+    return request.build();
+  }
+
+  private static BoundedBody body(HttpResponse.ResponseInfo unused) {
+    return new BoundedBody(RESPONSE_BYTES_MAX, RESPONSE);
+  }
+
+  private static IOException noResponse(URI url, Throwable cause) {
+    return new IOException(
+        "the schema registry at %s:%s does not respond".formatted(url.getHost(), url.getPort()),
+        cause);
+  }
+
+  private static IOException error(HttpResponse<byte[]> response) {
     int status = response.statusCode();
-    if (status == OK) {
-      return JSON.readTree(response.body());
-    }
     IOException failure =
         status == NOT_FOUND
             ? new FileNotFoundException("not found in the schema registry")
             : new IOException("the schema registry responded with status " + status);
     failure.initCause(refusal(status, response.body()));
-    throw failure;
+    return failure;
   }
 
   private static RegistryException refusal(int status, byte[] body) {

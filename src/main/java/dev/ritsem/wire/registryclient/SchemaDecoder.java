@@ -120,10 +120,12 @@ public final class SchemaDecoder {
     return new SchemaDecoder(
         new KnownSchemas(
             account ->
-                id -> {
-                  try (PeakMemory memory = budget.newPeakMemory(account)) {
-                    return registries.apply(account).read(id, memory);
-                  }
+                (id, threads) -> {
+                  PeakMemory memory = budget.newPeakMemory(account);
+                  return registries
+                      .apply(account)
+                      .read(id, threads, memory)
+                      .whenComplete((read, failure) -> memory.close());
                 },
             cacheBytes,
             budget,
@@ -159,7 +161,7 @@ public final class SchemaDecoder {
       return Optional.empty();
     }
     try {
-      SchemaLookup registry = new RegistryClient(properties);
+      SchemaLookup registry = new RegistryClient(properties).lookup();
       return Optional.of(of(account -> registry, true, wait, cacheBytes, budget, clock));
     } catch (KafkaException e) {
       throw new SettingsException(

@@ -14,19 +14,22 @@ import dev.ritsem.wire.schema.LimitedJson;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaLimitException;
 import dev.ritsem.wire.schema.UntrustedJson;
+import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.NetworkException;
 
 /**
  * Turns values in JSON into those of a schema, in Confluent's format: a zero byte, the id of the
@@ -52,8 +55,8 @@ public record ValueEncoder(int id, ParsedSchema schema) {
   /**
    * Uses the latest schema of the values of a topic; empty if the registry has none.
    *
-   * @param threads wait for the registry
-   * @param memory is charged while the schema is parsed and used
+   * @param threads parse the schema and use it
+   * @param memory is charged while the schema is read, parsed and used
    */
   public static <T> CompletionStage<Optional<T>> ofValues(
       String topic,
@@ -67,13 +70,9 @@ public record ValueEncoder(int id, ParsedSchema schema) {
             Map.of("subject", topic + "-value", "version", "latest"),
             Map.of(),
             NullNode.instance)
-        .thenApplyAsync(
-            latest -> {
-              try (memory) {
-                return Optional.of(use.apply(read(latest, registry, memory)));
-              }
-            },
-            threads)
+        .thenCompose(latest -> fetch(latest, registry, threads, memory))
+        .thenApplyAsync(parsing -> Optional.of(use.apply(parsing.get())), threads)
+        .whenComplete((found, failure) -> memory.close())
         .handle(
             (found, failure) ->
                 failure != null
@@ -87,22 +86,36 @@ public record ValueEncoder(int id, ParsedSchema schema) {
   }
 
   /**
-   * Reads a schema with those that it refers to. Blocks.
+   * Reads the schemas that a schema refers to, without blocking.
    *
    * @param schema with its id, as the registry returns a version
-   * @throws IllegalArgumentException if it is not valid
-   * @throws UncheckedIOException if a reference cannot be read
+   * @param threads parse the registry's responses
+   * @param memory is charged until the caller closes it
+   * @return parses the schema, which may take long, and throws an {@link IllegalArgumentException}
+   *     if it is not valid. The stage fails with the same if a reference is missing or refused, and
+   *     with a {@link NetworkException} if the registry is unavailable
    */
-  public static ValueEncoder read(JsonNode schema, RemoteRegistry registry, PeakMemory memory) {
-    try {
-      return new ValueEncoder(
-          schema.path("id").asInt(), new ClusterLookup(registry).parse(schema, memory).schema());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("Interrupted while reading a schema", e);
+  public static CompletionStage<Supplier<ValueEncoder>> fetch(
+      JsonNode schema, RemoteRegistry registry, Executor threads, PeakMemory memory) {
+    int id = schema.path("id").asInt();
+    return ReferenceWalk.from(schema, new ClusterLookup(registry)::requestVersion, threads, memory)
+        .handle(
+            (texts, failure) -> {
+              if (failure != null) {
+                throw notFetched(CompletionCause.of(failure));
+              }
+              return () -> new ValueEncoder(id, texts.parse(memory).schema());
+            });
+  }
+
+  private static RuntimeException notFetched(Throwable cause) {
+    if (!(cause instanceof IOException failure)) {
+      return new CompletionException(cause);
     }
+    String problem = "a reference cannot be read: " + failure.getMessage();
+    return failure instanceof FileNotFoundException || RegistryClient.isFinal(failure)
+        ? new IllegalArgumentException(problem, failure)
+        : new NetworkException(problem, failure);
   }
 
   /**

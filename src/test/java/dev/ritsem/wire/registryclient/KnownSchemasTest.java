@@ -16,7 +16,7 @@ class KnownSchemasTest {
   void aSchemaWithoutMemoryDoesNotKeepOthersFromBeingRead() {
     MemoryBudget budget = new MemoryBudget(10 << 20);
     List<Integer> asked = new ArrayList<>();
-    KnownSchemas.Source source =
+    SchemaDecoderTest.ImmediateSource source =
         id -> {
           asked.add(id);
           try (PeakMemory memory = budget.newPeakMemory("eve")) {

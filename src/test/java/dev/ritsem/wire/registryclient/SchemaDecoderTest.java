@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.limit.MemoryBudget;
@@ -35,7 +36,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -82,8 +85,23 @@ class SchemaDecoderTest {
         .orElseThrow();
   }
 
+  /** A registry that responds at once. */
+  @FunctionalInterface
+  interface ImmediateSource extends KnownSchemas.Source {
+    SchemaLookup.Parsed readNow(int id) throws IOException;
+
+    @Override
+    default CompletionStage<SchemaLookup.Parsed> read(int id, Executor threads) {
+      try {
+        return CompletableFuture.completedFuture(readNow(id));
+      } catch (IOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+  }
+
   private static SchemaDecoder decoder(
-      KnownSchemas.Source source, Executor reading, Duration wait, Clock clock) {
+      ImmediateSource source, Executor reading, Duration wait, Clock clock) {
     return new SchemaDecoder(
         new KnownSchemas(
             account -> source, CACHE_BYTES, MemoryBudget.unlimited(), reading, wait, clock),
@@ -404,7 +422,10 @@ class SchemaDecoderTest {
         decoder(
             id ->
                 new RegistryClient(Map.of("schema.registry.url", registry.url()))
-                    .read(id, PeakMemory.uncharged()),
+                    .lookup()
+                    .read(id, Runnable::run, PeakMemory.uncharged())
+                    .toCompletableFuture()
+                    .join(),
             Runnable::run,
             Duration.ofMinutes(1),
             new ManualClock(0));
@@ -475,6 +496,35 @@ class SchemaDecoderTest {
     assertThat(read.toCompletableFuture()).isCompleted();
     assertThat(sam.decode(ByteBuffer.wrap(value(5_000, '1')), new HashSet<>()))
         .isEqualTo(new Decoded(5_000, "json", "1", ""));
+  }
+
+  @Test
+  void accountsThatWaitForTheRegistryOccupyNoThread() throws Exception {
+    CountDownLatch waiting = new CountDownLatch(KnownSchemas.THREADS);
+    RegistryReply number = RegistryReply.json(Map.of("schema", "\"int\""));
+    RemoteRegistry cluster =
+        new RemoteRegistry(
+            (broker, api, request, version) -> {
+              boolean responds = waiting.getCount() == 0;
+              waiting.countDown();
+              return responds
+                  ? CompletableFuture.completedFuture(number.toEnvelope())
+                  : new CompletableFuture<>();
+            },
+            new BrokerId(1));
+    SchemaDecoder all =
+        SchemaDecoder.of(
+            cluster,
+            Duration.ofMinutes(1),
+            CACHE_BYTES,
+            MemoryBudget.unlimited(),
+            new ManualClock(0));
+    for (int id = 1; id <= KnownSchemas.THREADS; id++) {
+      var unused = all.forAccount("eve" + id).read(List.of(id));
+    }
+    waiting.await();
+
+    assertThat(decode(all.forAccount("ada"), value(9, 14)).json()).isEqualTo("7");
   }
 
   @Test
@@ -598,6 +648,19 @@ class SchemaDecoderTest {
 
     assertThat(decode(decoder(), value(1, 0)).problem()).startsWith("the schema cannot be used");
     assertThat(registry.requests).hasSize(1 + 5);
+  }
+
+  @Test
+  void tooManyReferencesAreNoOutageOfTheRegistry() {
+    registry.add("/subjects/leaf/versions/1", "AVRO", "\"int\"", List.of());
+    List<Map<String, Object>> references = new ArrayList<>();
+    for (int i = 0; i <= SchemaType.REFERENCES_MAX; i++) {
+      references.add(Map.of("name", "n" + i, "subject", "leaf", "version", 1));
+    }
+    registry.add("/schemas/ids/1", "AVRO", "\"int\"", references);
+
+    assertThat(decode(decoder(), value(1, 0)).problem())
+        .isEqualTo("the schema cannot be used: it references more than 200 schemas");
   }
 
   @Test

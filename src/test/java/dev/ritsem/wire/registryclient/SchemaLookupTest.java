@@ -7,8 +7,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.base.limit.PeakMemory;
 import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class SchemaLookupTest {
@@ -22,12 +26,16 @@ class SchemaLookupTest {
     private long keptNames = -1;
 
     @Override
-    public JsonNode withId(int id) {
-      return version("chain", id);
+    public CompletionStage<Response> requestId(int id) {
+      return requestVersion("chain", id);
     }
 
     @Override
-    public JsonNode version(String subject, int version) {
+    public CompletionStage<Response> requestVersion(String subject, int version) {
+      return CompletableFuture.completedFuture(() -> version(subject, version));
+    }
+
+    private JsonNode version(String subject, int version) {
       if (version == 1) {
         System.gc();
         keptResponses = responses.stream().filter(one -> !one.refersTo(null)).count();
@@ -51,12 +59,17 @@ class SchemaLookupTest {
   }
 
   @Test
-  void aChainOfReferencesKeepsOnlyTheFirstResponseAndEachNameOnce() throws Exception {
+  void aChainOfReferencesKeepsNoResponseAndEachNameOnce() throws Exception {
     Chain chain = new Chain();
+    Queue<Runnable> tasks = new ArrayDeque<>();
 
-    assertThat(chain.read(LEVELS, PeakMemory.uncharged()).schema()).isNotNull();
+    var read = chain.read(LEVELS, tasks::add, PeakMemory.uncharged());
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
 
-    assertThat(chain.keptResponses).isBetween(0L, 1L);
+    assertThat(read).isCompleted();
+    assertThat(chain.keptResponses).isZero();
     assertThat(chain.keptNames).isLessThan(LEVELS);
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest.produce;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.AttemptExecutor;
 import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.Limiter;
@@ -20,7 +21,6 @@ import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaLimitException;
 import dev.ritsem.wire.schema.SchemaType;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,7 +201,7 @@ public final class SchemaEncoder {
       }
       return finder
           .find(Objects.requireNonNull(choice), part)
-          .thenCompose(found -> finder.threads().attempt(() -> parse(choice, found, memory)))
+          .thenCompose(found -> read(choice, found, memory))
           .exceptionally(failure -> Lookup.failed(choice, failure));
     }
 
@@ -208,22 +209,33 @@ public final class SchemaEncoder {
       return choice == null || choice.equals(last.choice());
     }
 
-    private Lookup parse(SchemaChoice choice, JsonNode found, PeakMemory memory) {
+    /** Only the texts of the schema are kept while its references are read, and not its version. */
+    private CompletionStage<Lookup> read(SchemaChoice choice, JsonNode found, PeakMemory memory) {
+      Version version =
+          new Version(
+              SchemaFinder.typeOf(found),
+              found.path("subject").asText(),
+              found.path("version").asInt(),
+              found.path("id").asInt());
+      long begun = clock.nanoTime();
+      return ValueEncoder.fetch(found, finder.registry(), finder.threads(), memory)
+          .whenComplete((parsing, failure) -> workedNanos += clock.nanoTime() - begun)
+          .thenCompose(parsing -> finder.threads().attempt(() -> parse(parsing)))
+          .thenApply(schema -> new Lookup(choice, version, schema, null))
+          .exceptionallyCompose(
+              failure ->
+                  CompletableFuture.failedFuture(
+                      CompletionCause.of(failure) instanceof IllegalArgumentException invalid
+                          ? SchemaFinder.unusable(
+                              "schema %s cannot be used: %s"
+                                  .formatted(version.id(), invalid.getMessage()))
+                          : failure));
+    }
+
+    private ParsedSchema parse(Supplier<ValueEncoder> parsing) {
       long begun = clock.nanoTime();
       try {
-        ValueEncoder read = ValueEncoder.read(found, finder.registry(), memory);
-        return new Lookup(
-            choice,
-            new Version(
-                read.schema().type(),
-                found.path("subject").asText(),
-                found.path("version").asInt(),
-                read.id()),
-            read.schema(),
-            null);
-      } catch (IllegalArgumentException | UncheckedIOException e) {
-        throw SchemaFinder.unusable(
-            "schema %s cannot be used: %s".formatted(found.path("id"), e.getMessage()));
+        return parsing.get().schema();
       } finally {
         workedNanos += clock.nanoTime() - begun;
       }

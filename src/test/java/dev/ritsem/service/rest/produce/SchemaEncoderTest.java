@@ -16,6 +16,7 @@ import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.format.TypedRecord;
 import dev.ritsem.testing.ManualAttempts;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.schema.SchemaType;
@@ -108,6 +109,72 @@ class SchemaEncoderTest {
         .allSatisfy(
             one ->
                 assertThat(one.getNow(List.of())).singleElement().matches(r -> r.fault() == null));
+  }
+
+  @Test
+  void usersWhoWaitForReferencesOccupyNoThreadAndAreCharged() {
+    ManualAttempts attempts = new ManualAttempts();
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    CompletableFuture<RegistryReply> reference = new CompletableFuture<>();
+    SchemaEncoder shared = referencing(reference, budget, attempts);
+
+    var waiting = encodeJson(shared, "eve", "1");
+    // This thread does the work of the pools.
+    attempts.runAll();
+
+    assertThat(waiting).isNotDone();
+    assertThat(budget.transients().used()).isGreaterThan(100_000);
+    reference.complete(RegistryReply.json(Map.of("schema", "{}")));
+    attempts.runAll();
+    assertThat(waiting.getNow(List.of())).singleElement().matches(one -> one.fault() == null);
+    assertThat(budget.transients().used()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"404,422", "403,422", "500,503", "429,503"})
+  void aReferenceThatCannotBeReadNowDoesNotMakeTheSchemaUnusable(int ofRegistry, int expected) {
+    ManualAttempts attempts = new ManualAttempts();
+    RegistryReply refusal = RegistryReply.of(new RegistryException(ofRegistry, 0, "no"));
+
+    var encoded =
+        encodeJson(
+            referencing(
+                CompletableFuture.completedFuture(refusal), MemoryBudget.unlimited(), attempts),
+            "ada",
+            "1");
+    attempts.runAll();
+
+    assertThat(encoded.getNow(List.of()).get(0).fault())
+        .isInstanceOfSatisfying(
+            HttpException.class, fault -> assertThat(fault.status()).isEqualTo(expected));
+  }
+
+  /** With a registry that returns a long schema at once, and then its reference. */
+  private static SchemaEncoder referencing(
+      CompletableFuture<RegistryReply> reference, MemoryBudget budget, ManualAttempts attempts) {
+    RegistryReply schema =
+        RegistryReply.json(
+            Map.of(
+                "subject",
+                "rides-value",
+                "schemaType",
+                "JSON",
+                "schema",
+                "{}" + " ".repeat(100_000),
+                "references",
+                List.of(Map.of("name", "leaf.json", "subject", "leaf", "version", 1))));
+    AtomicInteger calls = new AtomicInteger();
+    return new SchemaEncoder(
+        user ->
+            new RemoteRegistry(
+                (broker, api, request, version) ->
+                    calls.getAndIncrement() == 0
+                        ? CompletableFuture.completedFuture(schema.toEnvelope())
+                        : reference.thenApply(RegistryReply::toEnvelope),
+                new BrokerId(1)),
+        budget,
+        attempts,
+        attempts.threads);
   }
 
   private static CompletableFuture<List<EncodedRecord>> encodeJson(

@@ -17,6 +17,9 @@ public final class PeakMemory implements AutoCloseable {
   /** The same for operations that wait with their buffers, of which there can be a thousand. */
   private static final int WAITING_BYTES_MAX = 16 << 10;
 
+  /** The schemas that an operation may always keep, so that others cannot shut out simple ones. */
+  static final int SMALL_SCHEMAS_BYTES_MAX = 256 << 10;
+
   /** The kinds of buffers. An operation has one of each at a time. */
   public enum Buffer {
     /** Batches as they are stored. */
@@ -129,6 +132,20 @@ public final class PeakMemory implements AutoCloseable {
   /** The same for a buffer with which the operation {@linkplain #ofWaiting waits}. */
   public void holdWhileWaiting(Buffer kind, long bytes) {
     hold(kind, bytes, WAITING_BYTES_MAX);
+  }
+
+  /**
+   * The same for a schema or its text, if a user has only a few such operations: a small one is
+   * charged, but never refused.
+   */
+  public void holdSchemaWhileWaiting(long bytes) {
+    if (bytes > SMALL_SCHEMAS_BYTES_MAX) {
+      holdWhileWaiting(Buffer.SCHEMA, bytes);
+    } else if (budget != null && claim == null) {
+      claim = budget.pin(account, bytes);
+    } else if (claim != null && claim.amount() < bytes) {
+      claim.resize(bytes);
+    }
   }
 
   private void hold(Buffer kind, long bytes, int freeBytesMax) {

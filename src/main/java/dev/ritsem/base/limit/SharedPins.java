@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the values
  */
 public final class SharedPins<K, V> {
-  /** What an operation may always pin, so that others cannot shut out the simplest ones. */
-  private static final long SMALL_BYTES_MAX = 256 << 10;
-
   private final SharedBudget<String> budget;
 
   /** Guarded by this. */
@@ -78,7 +75,7 @@ public final class SharedPins<K, V> {
 
     private SharedBudget<String>.Claim pin(long bytes) {
       pinnedBytes += bytes;
-      if (pinnedBytes <= SMALL_BYTES_MAX) {
+      if (pinnedBytes <= PeakMemory.SMALL_SCHEMAS_BYTES_MAX) {
         return budget.pin(account, bytes);
       }
       SharedBudget<String>.Claim claim =

@@ -12,6 +12,7 @@ import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.LimitedJson;
 import dev.ritsem.wire.schema.ParsedSchema;
+import dev.ritsem.wire.schema.SchemaCache;
 import dev.ritsem.wire.schema.SchemaLimitException;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.FileNotFoundException;
@@ -104,8 +105,15 @@ public record ValueEncoder(int id, ParsedSchema schema) {
               if (failure != null) {
                 throw notFetched(CompletionCause.of(failure));
               }
-              return () -> new ValueEncoder(id, texts.parse(memory).schema());
+              memory.holdSchemaWhileWaiting((long) Character.BYTES * texts.text().length());
+              return () -> new ValueEncoder(id, parse(texts, memory));
             });
+  }
+
+  private static ParsedSchema parse(SchemaTexts texts, PeakMemory memory) {
+    SchemaLookup.Parsed parsed = texts.parse(memory);
+    memory.holdSchemaWhileWaiting(parsed.length() * SchemaCache.BYTES_PER_CHARACTER);
+    return parsed.schema();
   }
 
   private static RuntimeException notFetched(Throwable cause) {

@@ -200,7 +200,7 @@ public final class SchemaEncoder {
         return CompletableFuture.completedFuture(last);
       }
       return finder
-          .find(Objects.requireNonNull(choice), part)
+          .find(Objects.requireNonNull(choice), part, memory)
           .thenCompose(found -> read(choice, found, memory))
           .exceptionally(failure -> Lookup.failed(choice, failure));
     }

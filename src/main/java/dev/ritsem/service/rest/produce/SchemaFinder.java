@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.base.limit.AttemptExecutor;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.SchemaChoice;
 import dev.ritsem.wire.registryclient.RegistryException;
@@ -43,12 +44,13 @@ record SchemaFinder(RemoteRegistry registry, String topic, AttemptExecutor threa
    * Finds a schema, or registers its text.
    *
    * @param part {@code key} or {@code value}
+   * @param memory is charged with a text that waits for a thread, until the caller closes it
    * @return the version, as the registry describes one
    */
-  CompletionStage<JsonNode> find(SchemaChoice choice, String part) {
+  CompletionStage<JsonNode> find(SchemaChoice choice, String part, PeakMemory memory) {
     return CompletableFuture.completedFuture(choice)
         .thenAccept(SchemaFinder::checkText)
-        .thenCompose(checked -> subject(choice, part))
+        .thenCompose(checked -> subject(choice, part, memory))
         .thenCompose(subject -> find(SubjectLength.checked(subject), choice))
         .thenApply(
             found -> {
@@ -99,7 +101,7 @@ record SchemaFinder(RemoteRegistry registry, String topic, AttemptExecutor threa
             });
   }
 
-  private CompletionStage<String> subject(SchemaChoice choice, String part) {
+  private CompletionStage<String> subject(SchemaChoice choice, String part, PeakMemory memory) {
     if (choice.subject() != null || choice.strategy() == SchemaChoice.Strategy.TOPIC_NAME) {
       return CompletableFuture.completedFuture(
           Objects.requireNonNullElse(choice.subject(), topic + "-" + part));
@@ -107,22 +109,21 @@ record SchemaFinder(RemoteRegistry registry, String topic, AttemptExecutor threa
     Integer id = choice.id();
     CompletionStage<JsonNode> schema =
         id == null ? CompletableFuture.completedFuture(body(choice)) : withId(id, Map.of());
-    return schema.thenCompose(
-        found ->
-            threads.attempt(
-                () ->
-                    RecordNames.of(typeOf(found), found.path("schema").asText("")).stream()
-                        .findFirst()
-                        .map(
-                            name ->
-                                choice.strategy() == SchemaChoice.Strategy.RECORD_NAME
-                                    ? name
-                                    : topic + "-" + name)
-                        .orElseThrow(
-                            () ->
-                                unusable(
-                                    choice.strategy()
-                                        + " requires the text or id of a named schema"))));
+    String prefix = choice.strategy() == SchemaChoice.Strategy.RECORD_NAME ? "" : topic + "-";
+    return schema
+        .thenCompose(found -> names(typeOf(found), found.path("schema").asText(""), memory))
+        .thenApply(
+            names -> {
+              if (names.isEmpty()) {
+                throw unusable(choice.strategy() + " requires the text or id of a named schema");
+              }
+              return prefix + names.get(0);
+            });
+  }
+
+  private CompletionStage<List<String>> names(SchemaType type, String text, PeakMemory memory) {
+    memory.holdSchemaWhileWaiting((long) Character.BYTES * text.length());
+    return threads.attempt(() -> RecordNames.of(type, text));
   }
 
   private static JsonNode body(SchemaChoice choice) {

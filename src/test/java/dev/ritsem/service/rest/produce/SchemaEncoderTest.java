@@ -13,6 +13,7 @@ import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.service.rest.format.RecordToWrite;
+import dev.ritsem.service.rest.format.SchemaChoice;
 import dev.ritsem.service.rest.format.TypedRecord;
 import dev.ritsem.testing.ManualAttempts;
 import dev.ritsem.testing.ManualClock;
@@ -33,6 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class SchemaEncoderTest {
   /** Each look at it takes a second, so each record has a turn of its own. */
@@ -131,6 +133,87 @@ class SchemaEncoderTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"2000,false", "2000,true", "30000,false"})
+  void theSchemaOfAKeyIsChargedWhileThatOfItsValueIsAwaited(int length, boolean isBudgetFull) {
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    long others = isBudgetFull ? budget.transients().pin(account("ada"), 100 << 20).amount() : 0;
+    CompletableFuture<RegistryReply> ofValue = new CompletableFuture<>();
+    ManualAttempts attempts = new ManualAttempts();
+
+    var encoded = encodeKeyAndValue(jsonSchema(length), ofValue, budget, attempts);
+
+    assertThat(budget.transients().used() - others).isGreaterThan(10L * length);
+    ofValue.complete(jsonSchema(0));
+    attempts.runAll();
+    assertThat(encoded.getNow(List.of())).singleElement().matches(one -> one.fault() == null);
+    assertThat(budget.transients().used()).isEqualTo(others);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theTextOfASchemaIsChargedWhileItWaitsForAThread(SchemaChoice.Strategy strategy) {
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    ManualAttempts attempts = new ManualAttempts();
+    TypedRecord record =
+        new TypedRecord(
+            new RecordToWrite(0, null, UTF_8.encode("1"), List.of(), null),
+            new TypedRecord.Form(null, null),
+            new TypedRecord.Form(null, new SchemaChoice(null, null, strategy, 7, null, null)));
+
+    var encoded =
+        replying(jsonSchema(500_000), new CompletableFuture<>(), budget, attempts)
+            .encode(
+                new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", List.of(record));
+
+    assertThat(encoded).isNotDone();
+    assertThat(budget.transients().used()).isGreaterThan(500_000);
+  }
+
+  @Test
+  void aSchemaThatIsNotSmallNeedsRoomInTheBudget() {
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    var unused = budget.transients().pin(account("ada"), budget.limit());
+
+    var encoded =
+        encodeKeyAndValue(
+            jsonSchema(30_000),
+            CompletableFuture.completedFuture(jsonSchema(0)),
+            budget,
+            new ManualAttempts());
+
+    assertThat(encoded.getNow(List.of()).get(0).fault())
+        .isInstanceOfSatisfying(
+            HttpException.class, fault -> assertThat(fault.status()).isEqualTo(503));
+  }
+
+  private static String account(String user) {
+    return new RequestAccess(new SomeRequest(user), null).account();
+  }
+
+  private static RegistryReply jsonSchema(int length) {
+    return RegistryReply.json(
+        Map.of("subject", "rides", "schemaType", "JSON", "schema", "{}" + " ".repeat(length)));
+  }
+
+  private static CompletableFuture<List<EncodedRecord>> encodeKeyAndValue(
+      RegistryReply ofKey,
+      CompletableFuture<RegistryReply> ofValue,
+      MemoryBudget budget,
+      ManualAttempts attempts) {
+    TypedRecord record =
+        SchemaFields.of(
+                "{\"key_schema_id\":6,\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.JSON)
+            .typed(new RecordToWrite(0, UTF_8.encode("1"), UTF_8.encode("2"), List.of(), null));
+    var encoded =
+        replying(ofKey, ofValue, budget, attempts)
+            .encode(
+                new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", List.of(record))
+            .toCompletableFuture();
+    attempts.runAll();
+    return encoded;
+  }
+
+  @ParameterizedTest
   @CsvSource({"404,422", "403,422", "500,503", "429,503"})
   void aReferenceThatCannotBeReadNowDoesNotMakeTheSchemaUnusable(int ofRegistry, int expected) {
     ManualAttempts attempts = new ManualAttempts();
@@ -163,14 +246,22 @@ class SchemaEncoderTest {
                 "{}" + " ".repeat(100_000),
                 "references",
                 List.of(Map.of("name", "leaf.json", "subject", "leaf", "version", 1))));
+    return replying(schema, reference, budget, attempts);
+  }
+
+  private static SchemaEncoder replying(
+      RegistryReply first,
+      CompletableFuture<RegistryReply> later,
+      MemoryBudget budget,
+      ManualAttempts attempts) {
     AtomicInteger calls = new AtomicInteger();
     return new SchemaEncoder(
         user ->
             new RemoteRegistry(
                 (broker, api, request, version) ->
                     calls.getAndIncrement() == 0
-                        ? CompletableFuture.completedFuture(schema.toEnvelope())
-                        : reference.thenApply(RegistryReply::toEnvelope),
+                        ? CompletableFuture.completedFuture(first.toEnvelope())
+                        : later.thenApply(RegistryReply::toEnvelope),
                 new BrokerId(1)),
         budget,
         attempts,
@@ -221,10 +312,7 @@ class SchemaEncoderTest {
     MemoryBudget budget = new MemoryBudget(100 << 20);
     assertThat(encodeText(type, budget, large).fault()).isNull();
 
-    var unused =
-        budget
-            .transients()
-            .pin(new RequestAccess(new SomeRequest("ada"), null).account(), budget.limit());
+    var unused = budget.transients().pin(account("ada"), budget.limit());
 
     assertThat(encodeText(type, budget, ordinary).fault()).isNull();
     assertThat(encodeText(type, budget, large).fault())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.AttemptThreads;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.service.rest.format.SchemaChoice;
 import dev.ritsem.service.rest.format.SchemaChoice.Strategy;
 import dev.ritsem.testing.ManualClock;
@@ -63,7 +64,7 @@ class SchemaFinderTest {
   private void assertRefused(SchemaChoice choice, int code, String reason) {
     Throwable failure =
         finder
-            .find(choice, "value")
+            .find(choice, "value", PeakMemory.uncharged())
             .handle((found, thrown) -> CompletionCause.of(thrown))
             .toCompletableFuture()
             .join();

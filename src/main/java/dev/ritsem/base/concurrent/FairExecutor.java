@@ -108,17 +108,7 @@ public final class FairExecutor {
    * @param parallelismMax how many tasks run at the same time
    */
   public FairExecutor(Executor target, int parallelismMax) {
-    this(target, () -> parallelismMax, Integer.MAX_VALUE, NEWEST_FIRST, null, null);
-  }
-
-  private FairExecutor(
-      Executor target,
-      IntSupplier parallelismMax,
-      int deferredMax,
-      Comparator<Place> order,
-      @Nullable LongSupplier nanos,
-      @Nullable LongSupplier sliceTime) {
-    this(target, parallelismMax, deferredMax, order, nanos, sliceTime, null);
+    this(target, () -> parallelismMax, Integer.MAX_VALUE, NEWEST_FIRST, null, null, null);
   }
 
   private FairExecutor(
@@ -145,7 +135,7 @@ public final class FairExecutor {
    */
   public static FairExecutor inOrder(Executor target, int parallelismMax) {
     return new FairExecutor(
-        target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null, null);
+        target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null, null, null);
   }
 
   /** The same, limited only by the threads and the queue of the target. */
@@ -171,7 +161,7 @@ public final class FairExecutor {
    */
   public static FairExecutor inSlices(Executor target, int parallelismMax, LongSupplier nanos) {
     return new FairExecutor(
-        target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null, nanos);
+        target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null, nanos, null);
   }
 
   /**
@@ -192,7 +182,7 @@ public final class FairExecutor {
    */
   public static FairExecutor cheapFirst(
       Executor target, IntSupplier parallelismMax, int deferredMax, LongSupplier nanos) {
-    return new FairExecutor(target, parallelismMax, deferredMax, OLDEST_FIRST, nanos, null);
+    return new FairExecutor(target, parallelismMax, deferredMax, OLDEST_FIRST, nanos, null, null);
   }
 
   /**

@@ -58,7 +58,7 @@ public final class TaskAttempt {
     }
   }
 
-  /** To be called before a step that blocks, or that may take long and has no checkpoints. */
+  /** To be called before a step that may take long and has no checkpoints. */
   public static void leaveQuickThreads() {
     TaskAttempt attempt = CURRENT.get();
     if (attempt != null) {

@@ -227,7 +227,7 @@ final class KnownSchemas {
   private void finish(Backlog backlog, int id, Schema schema, boolean concernsAll) {
     if (schema.parsed() != null) {
       // A schema that was read for another account meanwhile stays.
-      schemas.addUnless(known -> true, backlog.account, id, schema, schema.length());
+      schemas.addIfAbsent(backlog.account, id, schema, schema.length());
     }
     List<CompletableFuture<Void>> done = new ArrayList<>();
     synchronized (this) {

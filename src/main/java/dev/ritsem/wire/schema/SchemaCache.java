@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,16 +89,19 @@ public final class SchemaCache<K, V> {
    * @param length its {@link SchemaType#weight}
    */
   public void add(String account, K key, V value, long length) {
-    addUnless(known -> false, account, key, value, length);
+    add(account, key, value, length, true);
   }
 
-  /** Like {@link #add}, unless the key has a value that is to stay. */
-  public void addUnless(Predicate<V> stays, String account, K key, V value, long length) {
+  /** Like {@link #add}, unless the key has a value. */
+  public void addIfAbsent(String account, K key, V value, long length) {
+    add(account, key, value, length, false);
+  }
+
+  private void add(String account, K key, V value, long length, boolean replaces) {
     SharedBudget<String>.Claim claim;
     long excessBytes;
     synchronized (this) {
-      V known = find(key);
-      if (known != null && stays.test(known)) {
+      if (!replaces && find(key) != null) {
         return;
       }
       Cached newest = insert(account, key, value, length);

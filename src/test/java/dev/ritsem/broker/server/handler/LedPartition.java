@@ -58,6 +58,7 @@ public final class LedPartition implements Partition {
   private final LongAdder readBytes = new LongAdder();
   private boolean leads = true;
   private @Nullable String lastPayer;
+  private CompletionStage<?> open = CompletableFuture.completedFuture(null);
 
   public LedPartition(TopicIdPartition id) {
     this(id, LogConfig.defaults());
@@ -171,7 +172,12 @@ public final class LedPartition implements Partition {
 
   @Override
   public CompletionStage<List<ProducerListing>> producers() {
-    return CompletableFuture.completedFuture(log.producers().listing());
+    return open.thenApply(opened -> log.producers().listing());
+  }
+
+  /** Lists its producers only after this stage, as an idle replica that has to wake. */
+  public void opensAfter(CompletionStage<?> opening) {
+    open = opening;
   }
 
   @Override

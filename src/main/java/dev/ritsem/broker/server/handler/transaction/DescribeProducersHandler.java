@@ -32,6 +32,9 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.TopicRespon
  */
 public final class DescribeProducersHandler
     implements RequestHandler<DescribeProducersRequestData> {
+  /** A producer's state in a response, with its place in the list. */
+  private static final long PRODUCER_BYTES = 60;
+
   private final PartitionLookup partitions;
 
   public DescribeProducersHandler(PartitionLookup partitions) {
@@ -39,7 +42,11 @@ public final class DescribeProducersHandler
   }
 
   /** A partition's part of the response. */
-  private record Part(String topic, PartitionResponse answer) {}
+  private record Part(String topic, PartitionResponse answer) {
+    long heapBytes() {
+      return PRODUCER_BYTES * answer.activeProducers().size();
+    }
+  }
 
   @Override
   public void handle(DescribeProducersRequestData request, RequestContext context, Reply reply) {
@@ -55,7 +62,15 @@ public final class DescribeProducersHandler
       }
       response.topics().add(new TopicResponse().setName(topic.name()).setPartitions(ofTopic));
     }
-    ResponseParts<Part> described = ResponseParts.of(parts.size(), all -> response, reply);
+    ResponseParts<Part> described =
+        ResponseParts.of(
+            parts.size(),
+            all -> {
+              // From here on, the response is charged as a whole.
+              reply.hold(-all.stream().mapToLong(Part::heapBytes).sum());
+              return response;
+            },
+            reply);
     Map<String, Set<Integer>> seen = new HashMap<>();
     for (int place = 0; place < parts.size(); place++) {
       Part part = parts.get(place);
@@ -89,6 +104,7 @@ public final class DescribeProducersHandler
               part.answer()
                   .setActiveProducers(
                       producers.stream().map(DescribeProducersHandler::state).toList());
+              reply.hold(part.heapBytes());
             }
             described.put(place, part);
           });

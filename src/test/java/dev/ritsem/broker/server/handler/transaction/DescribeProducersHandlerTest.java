@@ -22,6 +22,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequestCollection;
@@ -81,6 +83,26 @@ class DescribeProducersHandlerTest {
     assertThat(call()).isEmpty();
   }
 
+  @Test
+  void producersAreChargedWhileTheyWaitForAnotherPartition() {
+    LongStream.range(0, 100).forEach(id -> append(id, false, 0));
+    CompletableFuture<Void> opening = new CompletableFuture<>();
+    partitions.add(topicId, "t", 1).opensAfter(opening);
+
+    HandlerCalls.FutureReply reply =
+        HandlerCalls.start(
+            handler,
+            0,
+            request(topic("t", 0, 1)),
+            new HandlerCalls.SomeConnection("PLAINTEXT", null));
+
+    assertThat(reply.sent()).isNotDone();
+    assertThat(reply.held()).hasValueGreaterThan(100 * 50);
+    opening.complete(null);
+    assertThat(reply.sent()).isCompleted();
+    assertThat(reply.held()).as("the response is charged by itself").hasValue(0);
+  }
+
   private void append(long producerId, boolean transactional, int sequence) {
     VerificationGuard guard =
         transactional
@@ -118,13 +140,13 @@ class DescribeProducersHandlerTest {
     return new TopicRequest().setName(name).setPartitionIndexes(List.of(partitions));
   }
 
+  private static DescribeProducersRequestData request(TopicRequest... topics) {
+    return new DescribeProducersRequestData()
+        .setTopics(new TopicRequestCollection(List.of(topics).iterator()));
+  }
+
   private List<PartitionResponse> call(TopicRequest... topics) {
-    return HandlerCalls.call(
-            handler,
-            0,
-            new DescribeProducersRequestData()
-                .setTopics(new TopicRequestCollection(List.of(topics).iterator())),
-            DescribeProducersResponseData.class)
+    return HandlerCalls.call(handler, 0, request(topics), DescribeProducersResponseData.class)
         .topics()
         .stream()
         .flatMap(topic -> topic.partitions().stream())

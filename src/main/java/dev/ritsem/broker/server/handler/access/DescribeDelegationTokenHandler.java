@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DescribeDelegationTokenHandler
     implements RequestHandler<DescribeDelegationTokenRequestData> {
+  private static final short FIRST_WITH_REQUESTER = 3;
+
   private final ImagePublisher images;
   private final @Nullable TokenPasswords passwords;
 
@@ -61,18 +63,23 @@ public final class DescribeDelegationTokenHandler
                     token ->
                         owners == null || TokenAccess.principals(token).anyMatch(owners::contains))
                 .filter(token -> TokenAccess.mayDescribe(context, token))
-                .map(token -> described(token, known.of(token.id())))
+                .map(token -> described(token, known.of(token.id()), context.version()))
                 .toList()));
   }
 
-  private static DescribedDelegationToken described(StoredToken token, byte[] password) {
+  private static DescribedDelegationToken described(
+      StoredToken token, byte[] password, short version) {
     KafkaPrincipal owner = SecurityUtils.parseKafkaPrincipal(token.owner());
-    KafkaPrincipal requester = SecurityUtils.parseKafkaPrincipal(token.requester());
-    return new DescribedDelegationToken()
+    DescribedDelegationToken described = new DescribedDelegationToken();
+    if (version >= FIRST_WITH_REQUESTER) {
+      KafkaPrincipal requester = SecurityUtils.parseKafkaPrincipal(token.requester());
+      described
+          .setTokenRequesterPrincipalType(requester.getPrincipalType())
+          .setTokenRequesterPrincipalName(requester.getName());
+    }
+    return described
         .setPrincipalType(owner.getPrincipalType())
         .setPrincipalName(owner.getName())
-        .setTokenRequesterPrincipalType(requester.getPrincipalType())
-        .setTokenRequesterPrincipalName(requester.getName())
         .setIssueTimestamp(token.issuedMs())
         .setExpiryTimestamp(token.expiryMs())
         .setMaxTimestamp(token.maxMs())

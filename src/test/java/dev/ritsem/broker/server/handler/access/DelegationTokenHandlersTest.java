@@ -35,6 +35,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DelegationTokenHandlersTest {
   private static final long DAY_MS = 86_400_000;
@@ -181,6 +183,24 @@ class DelegationTokenHandlersTest {
     assertThat(names(describe(BOB, List.of("bob")))).containsExactly("alice");
     assertThat(names(describe(CAROL, List.of("carol")))).containsExactly("carol");
     assertThat(names(describe(ALICE, List.of()))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,''", "2,''", "3,alice"})
+  void onlyTheLatestVersionNamesTheRequester(int version, String requester) {
+    create(ALICE, -1);
+
+    DescribeDelegationTokenResponseData response =
+        HandlerCalls.call(
+            new DescribeDelegationTokenHandler(controller.publisher(), passwords),
+            version,
+            new DescribeDelegationTokenRequestData().setOwners(null),
+            DescribeDelegationTokenResponseData.class,
+            ALICE);
+
+    assertThat(response.tokens())
+        .extracting(DescribedDelegationToken::tokenRequesterPrincipalName)
+        .containsExactly(requester);
   }
 
   private static List<String> names(DescribeDelegationTokenResponseData response) {

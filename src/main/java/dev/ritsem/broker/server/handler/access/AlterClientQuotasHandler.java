@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.handler.access;
 
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
@@ -21,14 +22,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData.EntityData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
-import org.apache.kafka.common.requests.AlterClientQuotasResponse;
-import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,20 +72,19 @@ public final class AlterClientQuotasHandler
                         request.validateOnly(),
                         controller.onBehalfOf(
                             context.access().client(), context.access().account()))),
-        results -> AlterClientQuotasResponse.fromQuotaEntities(results, 0).data(),
-        refusal -> {
-          ApiError error = new ApiError(refusal.code(), refusal.message());
-          Map<ClientQuotaEntity, ApiError> results = new HashMap<>();
-          alterations.forEach(alteration -> results.put(alteration.entity(), error));
-          return AlterClientQuotasResponse.fromQuotaEntities(results, 0).data();
-        },
+        results -> new AlterClientQuotasResponseData().setEntries(results),
+        refusal ->
+            new AlterClientQuotasResponseData()
+                .setEntries(
+                    alterations.stream()
+                        .map(one -> result(one.entity(), refusal.code(), refusal.message()))
+                        .toList()),
         reply);
   }
 
-  private record Checked(
-      List<ClientQuotasChanged> accepted, Map<ClientQuotaEntity, ApiError> results) {}
+  private record Checked(List<ClientQuotasChanged> accepted, List<EntryData> results) {}
 
-  private static CompletionStage<Map<ClientQuotaEntity, ApiError>> apply(
+  private static CompletionStage<List<EntryData>> apply(
       Checked checked, boolean validateOnly, Controller controller) {
     return validateOnly || checked.accepted().isEmpty()
         ? CompletableFuture.completedFuture(checked.results())
@@ -92,21 +94,48 @@ public final class AlterClientQuotasHandler
   }
 
   private static Checked check(List<ClientQuotaAlteration> alterations) {
-    Checked checked = new Checked(new ArrayList<>(), new LinkedHashMap<>());
+    List<ClientQuotasChanged> accepted = new ArrayList<>();
+    Map<String, EntryData> results = new LinkedHashMap<>();
     for (ClientQuotaAlteration alteration : alterations) {
       ClientQuotaEntity entity = alteration.entity();
-      ApiError result = ApiError.NONE;
+      String key = keyOf(entity);
       try {
-        if (checked.results().containsKey(entity)) {
+        if (results.containsKey(key)) {
           throw WireException.invalidRequest("Ignoring duplicate entity " + entity);
         }
-        checked.accepted().add(change(alteration));
+        accepted.add(change(alteration));
+        results.put(key, result(entity, ErrorCode.NONE.code(), null));
       } catch (WireException e) {
-        result = new ApiError(e.error().code(), e.getMessage());
+        results.put(key, result(entity, e.error().code(), e.getMessage()));
       }
-      checked.results().put(entity, result);
     }
-    return checked;
+    return new Checked(accepted, List.copyOf(results.values()));
+  }
+
+  /** Unlike entities, strings are found quickly in a hash table even if their hashes are equal. */
+  private static String keyOf(ClientQuotaEntity entity) {
+    return entity.entries().entrySet().stream()
+        .map(part -> withLength(part.getKey()) + withLength(part.getValue()))
+        .sorted()
+        .collect(Collectors.joining());
+  }
+
+  private static String withLength(@Nullable String text) {
+    return text == null ? "-" : text.length() + ":" + text;
+  }
+
+  private static EntryData result(ClientQuotaEntity entity, short error, @Nullable String message) {
+    return new EntryData()
+        .setErrorCode(error)
+        .setErrorMessage(message)
+        .setEntity(
+            entity.entries().entrySet().stream()
+                .map(
+                    part ->
+                        new EntityData()
+                            .setEntityType(part.getKey())
+                            .setEntityName(part.getValue()))
+                .toList());
   }
 
   private static ClientQuotasChanged change(ClientQuotaAlteration alteration) {

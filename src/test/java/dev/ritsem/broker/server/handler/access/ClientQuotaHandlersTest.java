@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.server.handler.HandlerCalls;
+import dev.ritsem.testing.CollidingNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -16,6 +18,7 @@ import org.apache.kafka.common.message.DescribeClientQuotasRequestData.Component
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ClientQuotaHandlersTest {
   private static final byte EXACT = 0;
@@ -67,6 +70,21 @@ class ClientQuotaHandlersTest {
             "user=carol 42 Quota producer_byte_rate must be greater than 0",
             "user=dora 42 Quota producer_byte_rate must be greater than 0");
     assertThat(describe(false)).containsExactly("user=alice {producer_byte_rate=1.0}");
+  }
+
+  /** In a hash table, they would take some minutes. */
+  @Test
+  @Timeout(60)
+  void manyEntitiesWithEqualHashesAreRefused() {
+    AlterClientQuotasRequestData request =
+        new AlterClientQuotasRequestData()
+            .setEntries(
+                IntStream.range(0, 40_000)
+                    .mapToObj(
+                        i -> entry("user=" + CollidingNames.of(i, 32), "producer_byte_rate=1"))
+                    .toList());
+
+    assertThat(alter(request)).hasSize(40_000).allMatch(one -> one.contains("excessively large"));
   }
 
   @Test

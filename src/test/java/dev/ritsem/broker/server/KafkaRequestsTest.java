@@ -3,9 +3,16 @@ package dev.ritsem.broker.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.server.handler.ClosableConnection;
+import dev.ritsem.testing.CollidingRequests;
+import dev.ritsem.wire.protocol.MalformedRequestException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
@@ -15,7 +22,11 @@ import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class KafkaRequestsTest {
   @Test
@@ -39,6 +50,50 @@ class KafkaRequestsTest {
       assertThat(rejection).message().hasSizeLessThan(300);
       assertThat(rejection).cause().cause().message().hasSizeLessThan(2_000);
     }
+  }
+
+  static Stream<CollidingRequests.Array> arrays() {
+    return Stream.of(ApiKeys.values())
+        .filter(ApiKeys::hasValidVersion)
+        .flatMap(CollidingRequests::arraysOf);
+  }
+
+  /** In a hash table, so many elements would take from some seconds to an hour. */
+  @ParameterizedTest
+  @MethodSource("arrays")
+  @Tag("pre-merge")
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aRefusalIsQuickWhateverTheHashesOfItsRequest(CollidingRequests.Array array) {
+    ApiKeys api = array.api();
+    ApiMessage request = array.requestWith(10_000);
+    for (short version : List.of(api.oldestVersion(), api.latestVersion())) {
+      long begun = SystemClock.INSTANCE.threadCpuNanos();
+
+      Throwable failure = catchThrowable(() -> refuse(request, version));
+
+      assertThat(failure == null || failure instanceof MalformedRequestException)
+          .as("version %s: %s", version, failure)
+          .isTrue();
+      assertThat(Duration.ofNanos(SystemClock.INSTANCE.threadCpuNanos() - begun))
+          .isLessThan(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void anOrdinaryRequestGetsItsRefusal() {
+    for (CollidingRequests.Array array : arrays().toList()) {
+      ApiMessage response = refuse(array.requestWith(10), array.api().latestVersion());
+
+      assertThat(response.apiKey()).isEqualTo(array.api().id);
+    }
+  }
+
+  private static ApiMessage refuse(ApiMessage request, short version) {
+    return KafkaRequests.refused(
+        new RequestContext(
+            new ClosableConnection(), ApiKeys.forId(request.apiKey()), version, 0, null, false),
+        request,
+        new WireException(ErrorCode.REQUEST_TIMED_OUT, "refused"));
   }
 
   @Test

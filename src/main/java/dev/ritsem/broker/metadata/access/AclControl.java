@@ -13,12 +13,16 @@ import dev.ritsem.broker.metadata.controller.SubjectControl;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /** The controller's decisions about ACLs. An ACL that exists is not created again. */
 public final class AclControl implements SubjectControl {
+  /** Of filters with ACLs, in one deletion. Other requests wait meanwhile. */
+  private static final long COMPARISONS_MAX = 10_000_000;
+
   @Override
   public void register(Decisions decisions) {
     decisions.on(CreateAclRecords.class, (image, request) -> create(image, request.acls()));
@@ -44,18 +48,27 @@ public final class AclControl implements SubjectControl {
 
   private static ControllerResult<List<AclDeletion>> delete(
       ClusterImage image, List<AclFilter> filters) {
-    Set<MetadataEvent> events = new LinkedHashSet<>();
+    Set<AclRecord> deleted = new LinkedHashSet<>();
     List<AclDeletion> results = new ArrayList<>();
+    long compared = 0;
+    // An ACL counts for each filter that matches it, because each result lists it.
+    int matches = 0;
     for (AclFilter filter : filters) {
-      List<AclRecord> matching =
-          AclsImage.of(image).all().stream().filter(filter::matches).toList();
-      if (events.size() + matching.size() > RequestLimits.EVENTS_MAX) {
+      Collection<AclRecord> candidates = AclsImage.of(image).candidatesFor(filter);
+      compared += candidates.size();
+      if (compared > COMPARISONS_MAX) {
+        throw RequestLimits.excessive();
+      }
+      List<AclRecord> matching = candidates.stream().filter(filter::matches).toList();
+      if (matches + matching.size() > RequestLimits.EVENTS_MAX) {
         results.add(new AclDeletion(ErrorCode.INVALID_REQUEST, List.of()));
         continue;
       }
-      matching.forEach(acl -> events.add(new AclDeleted(acl)));
+      matches += matching.size();
+      deleted.addAll(matching);
       results.add(new AclDeletion(ErrorCode.NONE, matching));
     }
-    return new ControllerResult<>(List.copyOf(events), results);
+    return new ControllerResult<>(
+        deleted.stream().<MetadataEvent>map(AclDeleted::new).toList(), results);
   }
 }

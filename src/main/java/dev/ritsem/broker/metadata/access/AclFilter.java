@@ -31,6 +31,11 @@ public record AclFilter(
         && matches(permission, acl.permission());
   }
 
+  /** Whether it selects one resource type and one pattern type. */
+  boolean hasExactTypes() {
+    return resourceType != ANY && patternType != ANY && patternType != MATCH;
+  }
+
   private static boolean matches(int filter, int code) {
     return filter == ANY || filter == code;
   }

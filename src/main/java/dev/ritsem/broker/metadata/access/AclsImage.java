@@ -8,6 +8,7 @@ import dev.ritsem.broker.metadata.image.ImagePart;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,19 @@ public record AclsImage(PersistentMap<AclRecord, AclRecord> acls) {
       int resourceType, int patternType, String name, String principal) {
     AclRecord first = new AclRecord(resourceType, patternType, name, principal, "", 0, 0);
     return () -> acls.iteratorFrom(first);
+  }
+
+  /** The ACLs that a filter may match: all, unless it names one resource pattern and principal. */
+  Collection<AclRecord> candidatesFor(AclFilter filter) {
+    String name = filter.resourceName();
+    String principal = filter.principal();
+    if (name == null || principal == null || !filter.hasExactTypes()) {
+      return all();
+    }
+    Iterable<AclRecord> from = from(filter.resourceType(), filter.patternType(), name, principal);
+    return StreamSupport.stream(from.spliterator(), false)
+        .takeWhile(acl -> acl.resourceName().equals(name) && acl.principal().equals(principal))
+        .toList();
   }
 
   /** The first ACL on a resource pattern, or else the next one in the order; null at the end. */

@@ -11,6 +11,7 @@ import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -55,10 +56,42 @@ class AclControlTest {
   }
 
   @Test
+  void aDeletionReturnsALimitedNumberOfAclsHoweverOftenTheyMatch() {
+    ask(new CreateAclRecords(acls(1_000)));
+
+    List<AclDeletion> deletions = ask(new DeleteAclRecords(Collections.nCopies(50, ALL)));
+
+    assertThat(deletions.stream().mapToInt(one -> one.deleted().size()).sum())
+        .isEqualTo(RequestLimits.EVENTS_MAX);
+    assertThat(deletions.get(49).error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+    assertThat(AclsImage.of(controller.image()).all()).isEmpty();
+  }
+
+  @Test
+  void manyFiltersMustNameTheirResourcesAndPrincipals() {
+    List<AclRecord> acls = acls(RequestLimits.EVENTS_MAX);
+    ask(new CreateAclRecords(acls));
+    AclFilter none = new AclFilter(2, AclFilter.ANY, null, "User:v", null, 3, 3);
+
+    assertThatThrownBy(() -> ask(new DeleteAclRecords(Collections.nCopies(acls.size(), none))))
+        .hasMessageContaining("excessively large");
+    List<AclFilter> exact =
+        acls.stream()
+            .map(
+                acl -> new AclFilter(2, AclRecord.LITERAL, acl.resourceName(), "User:u", "*", 3, 3))
+            .toList();
+    assertThat(ask(new DeleteAclRecords(exact)))
+        .containsExactlyElementsOf(
+            acls.stream().map(acl -> new AclDeletion(ErrorCode.NONE, List.of(acl))).toList());
+  }
+
+  private static List<AclRecord> acls(int count) {
+    return IntStream.range(0, count).mapToObj(i -> acl("t" + i)).toList();
+  }
+
+  @Test
   void aRequestChangesALimitedNumberOfAcls() {
-    List<AclRecord> most =
-        IntStream.range(0, RequestLimits.EVENTS_MAX).mapToObj(i -> acl("t" + i)).toList();
-    ask(new CreateAclRecords(most));
+    ask(new CreateAclRecords(acls(RequestLimits.EVENTS_MAX)));
     ask(new CreateAclRecords(List.of(acl("one-more"))));
 
     assertThat(ask(new DeleteAclRecords(List.of(ALL))))

@@ -59,6 +59,11 @@ class ClusterMutation {
     return false;
   }
 
+  /** Whether a heartbeat does not reach a voter, although other messages do. */
+  boolean losesHeartbeat(BrokerId broker, BrokerId voter) {
+    return false;
+  }
+
   /** The memory of a broker that is about to start. */
   MemoryBudget memory(Machine machine) {
     return MemoryBudget.unlimited();

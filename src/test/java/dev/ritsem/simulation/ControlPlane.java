@@ -100,6 +100,9 @@ final class ControlPlane {
 
   private void sendHeartbeat(SessionHeartbeat heartbeat, Consumer<HeartbeatResponse> responses) {
     for (BrokerId voter : cluster.brokers()) {
+      if (cluster.mutation().losesHeartbeat(machine.id(), voter)) {
+        continue;
+      }
       if (voter.equals(machine.id())) {
         heartbeats.receive(heartbeat, responses);
       } else if (cluster.network().isListening(voter.value())) {

@@ -68,6 +68,13 @@ final class SingletonHost {
     return running != null;
   }
 
+  /** Sends a message to the controller. It is lost if none runs here. */
+  void tell(ControllerMessage message) {
+    if (running != null) {
+      running.tell(message);
+    }
+  }
+
   /** Sends a message with a reply to the controller. It is lost if none runs here. */
   <R> void ask(Function<ActorRef<R>, ControllerMessage> message, Consumer<R> replied) {
     if (running != null) {

@@ -38,11 +38,21 @@ final class SingletonProxy {
         message -> {
           if (message instanceof ImageFetchRequest fetch) {
             proxy.fetch(fetch);
+          } else if (message instanceof Ask<?> ask) {
+            proxy.ask(ask);
           } else {
-            proxy.ask((Ask<?>) message);
+            proxy.tell(message);
           }
           return Behaviors.same();
         });
+  }
+
+  private void tell(ControllerMessage message) {
+    cluster.ask(
+        machine,
+        cluster.membership().presumedController(),
+        (there, reply) -> there.control().singleton().tell(message),
+        never -> {});
   }
 
   private <R> void ask(Ask<R> ask) {

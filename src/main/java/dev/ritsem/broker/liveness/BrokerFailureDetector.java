@@ -43,6 +43,9 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   record HeartbeatReceived(SessionHeartbeat heartbeat, Consumer<HeartbeatResponse> responses)
       implements Command {}
 
+  /** A broker says that a heartbeat has reached the voters, but not this node. */
+  record HeartbeatMissed(HeartbeatUnanswered notice) implements Command {}
+
   /** A broker has crashed, see {@link BrokerLivenessListener#crashed}. */
   record BrokerCrashed(BrokerId broker, long brokerEpoch) implements Command {}
 
@@ -134,6 +137,7 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(HeartbeatReceived.class, this::onHeartbeatReceived)
+        .onMessage(HeartbeatMissed.class, this::onHeartbeatMissed)
         .onMessage(BrokerCrashed.class, this::onBrokerCrashed)
         .onMessage(ImageChanged.class, this::onImageChanged)
         .onMessage(MemberChanged.class, this::onMemberChanged)
@@ -176,6 +180,11 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
             getContext().getSystem().scheduler()),
         (reply, late) -> self.tell(new Decided(received, reply)),
         getContext().getExecutionContext());
+  }
+
+  private Behavior<Command> onHeartbeatMissed(HeartbeatMissed command) {
+    core.missed(command.notice(), clock.nanoTime());
+    return this;
   }
 
   private Behavior<Command> onBrokerCrashed(BrokerCrashed command) {

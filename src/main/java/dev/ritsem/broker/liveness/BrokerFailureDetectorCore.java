@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Time in which this process was paused does not count.
  *
  * <p>If the heartbeats of all other nodes stop while their members stay reachable, it is this
- * node's port that is cut off. Then no broker is fenced for its silence: see {@link #isDeaf}.
+ * node's port that is cut off. Then no broker is fenced for its silence: see {@link #isDeaf}. A
+ * single silent broker may be at fault itself, so it must also say that the voters respond to it.
  */
 final class BrokerFailureDetectorCore {
   /** The number of removed members whose late heartbeats are ignored. */
@@ -65,6 +66,9 @@ final class BrokerFailureDetectorCore {
 
   /** Registrations whose processes have ended. */
   private final Map<BrokerId, Crash> crashes = new HashMap<>();
+
+  /** When each broker last sent a {@link HeartbeatUnanswered}, if no heartbeat has followed. */
+  private final Map<BrokerId, Long> missedAt = new HashMap<>();
 
   private final Map<BrokerId, Progress> progress = new HashMap<>();
   private final Map<Long, Member> members = new HashMap<>();
@@ -251,6 +255,7 @@ final class BrokerFailureDetectorCore {
     image = next;
     sessions.keySet().removeIf(id -> BrokersImage.of(next).find(id) == null);
     progress.keySet().retainAll(sessions.keySet());
+    missedAt.keySet().retainAll(sessions.keySet());
     crashes.keySet().removeIf(id -> BrokersImage.of(next).find(id) == null);
     for (BrokerRegistration broker : BrokersImage.of(next).byId().values()) {
       Session session = sessions.get(broker.id());
@@ -301,6 +306,7 @@ final class BrokerFailureDetectorCore {
             before.fencingSince());
     progress.put(id, Progress.after(progress.get(id), heartbeat, image.version(), now));
     sessions.put(id, session);
+    missedAt.remove(id);
     if (superseded) {
       return Verdict.SUPERSEDED;
     }
@@ -313,6 +319,14 @@ final class BrokerFailureDetectorCore {
     }
     boolean receives = session.confirmed() && now - confirmedAt <= sessionNanos;
     return broker.fenced() && heartbeat.ready() && receives ? Verdict.DECIDE : Verdict.RESPOND;
+  }
+
+  /** A heartbeat has reached a majority of the voters, but perhaps not this node. */
+  void missed(HeartbeatUnanswered notice, long now) {
+    Session session = sessions.get(notice.broker());
+    if (session != null && session.brokerEpoch() == notice.brokerEpoch()) {
+      missedAt.put(notice.broker(), now);
+    }
   }
 
   /**
@@ -362,6 +376,7 @@ final class BrokerFailureDetectorCore {
       return false;
     }
     int silent = 0;
+    boolean isHeardElsewhere = false;
     for (Map.Entry<BrokerId, Session> entry : sessions.entrySet()) {
       Session session = entry.getValue();
       Long uid = memberOf(entry.getKey(), session);
@@ -374,9 +389,11 @@ final class BrokerFailureDetectorCore {
           return false;
         }
         silent++;
+        Long missed = missedAt.get(entry.getKey());
+        isHeardElsewhere |= missed != null && now - missed <= sessionNanos;
       }
     }
-    return silent > 1;
+    return silent > 1 || isHeardElsewhere;
   }
 
   /** Before the first heartbeat, only the registration tells a silent process from a new one. */

@@ -382,7 +382,18 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
     }
   }
 
+  /** A controller that hears nobody cannot tell by itself whether its own port is at fault. */
+  private void reportIfUnanswered(@Nullable Sent last) {
+    if (last != null
+        && core.isActive()
+        && !core.hasResponseTo(last.number())
+        && lease.hasMajoritySince(last.sentAt())) {
+      parts.controller().tell(new HeartbeatUnanswered(parts.self(), core.brokerEpoch()));
+    }
+  }
+
   private void sendHeartbeat() {
+    reportIfUnanswered(sent.peekLast());
     sent.addLast(new Sent(core.number(), clock.nanoTime(), confirmedSentAt));
     if (sent.size() > SENT_REMEMBERED) {
       sent.removeFirst();

@@ -122,6 +122,11 @@ final class BrokerSessionCore {
     return active;
   }
 
+  /** Whether the controller has responded to this heartbeat or a later one. */
+  boolean hasResponseTo(long heartbeat) {
+    return respondedNumber >= heartbeat;
+  }
+
   /** The token for the next heartbeat. */
   @Nullable HeartbeatReplyToken confirmed() {
     return confirmed;

@@ -57,6 +57,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
   private final ControllerEntrance entrance = new ControllerEntrance();
   private final ActorRef<ControllerActor.Command> controller;
   private final ActorRef<ImageFeed.Command> feed;
+  private final ActorRef<BrokerFailureDetector.Command> detector;
   private final ActorRef<VoterChanges.Command> voters;
   private final HeartbeatReceiver heartbeats;
 
@@ -100,7 +101,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     // The detector and the feed receive the first commit, so they start before the controller. The
     // detector sends its requests to this actor, which passes them on.
     this.feed = Supervised.child(context, ImageFeed.create(), "image-feed");
-    ActorRef<BrokerFailureDetector.Command> detector =
+    this.detector =
         Supervised.child(
             context,
             BrokerFailureDetector.create(
@@ -146,6 +147,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     return newReceiveBuilder()
         .onMessage(ControllerActor.Command.class, this::onCommand)
         .onMessage(ImageFetchRequest.class, this::onImagePull)
+        .onMessage(HeartbeatUnanswered.class, this::onHeartbeatUnanswered)
         .onSignal(PreRestart.class, signal -> onEnd())
         .onSignal(PostStop.class, signal -> onEnd())
         .build();
@@ -162,6 +164,11 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
 
   private Behavior<ControllerMessage> onImagePull(ImageFetchRequest pull) {
     feed.tell(new ImageFeed.FetchReceived(pull));
+    return this;
+  }
+
+  private Behavior<ControllerMessage> onHeartbeatUnanswered(HeartbeatUnanswered notice) {
+    detector.tell(new BrokerFailureDetector.HeartbeatMissed(notice));
     return this;
   }
 

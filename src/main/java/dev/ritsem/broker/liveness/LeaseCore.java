@@ -125,6 +125,11 @@ final class LeaseCore {
     return expired ? now : expiry(now);
   }
 
+  /** Whether a majority of the voters has responded to a heartbeat of this time or later. */
+  boolean hasMajoritySince(long sentAt) {
+    return responded.values().stream().filter(at -> at - sentAt >= 0).count() > voters.size() / 2;
+  }
+
   boolean isExpired() {
     return expired;
   }

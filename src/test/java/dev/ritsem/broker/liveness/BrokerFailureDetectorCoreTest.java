@@ -391,6 +391,44 @@ class BrokerFailureDetectorCoreTest {
     assertThat(watch.isDeaf(now)).isTrue();
   }
 
+  @Test
+  void aControllerMovesIfTheOnlyOtherBrokerReachesTheVoters() {
+    leaveTwoBrokers();
+
+    for (int i = 0; i < 9; i++) {
+      assertThat(run(HEARTBEAT, 1)).isEmpty();
+      watch.missed(new HeartbeatUnanswered(broker(2), epoch(image, 2)), now);
+    }
+
+    assertThat(watch.isDeaf(now)).isTrue();
+  }
+
+  @Test
+  void theOnlyOtherBrokerIsFencedWhenItsNoticesEnd() {
+    leaveTwoBrokers();
+    watch.missed(new HeartbeatUnanswered(broker(2), epoch(image, 2)), now);
+
+    assertThat(run(SESSION + 2 * LOOK, 1)).extracting(Fence::broker).containsExactly(broker(2));
+    run(4 * HEARTBEAT, 1);
+    assertThat(watch.isDeaf(now)).isFalse();
+  }
+
+  @Test
+  void aNoticeOfAnotherRegistrationSparesNobody() {
+    leaveTwoBrokers();
+    run(2 * HEARTBEAT, 1);
+    watch.missed(new HeartbeatUnanswered(broker(2), epoch(image, 2) + 1), now);
+
+    assertThat(run(SESSION - HEARTBEAT, 1)).extracting(Fence::broker).containsExactly(broker(2));
+  }
+
+  private void leaveTwoBrokers() {
+    image = clusterOf(1, 2);
+    watch.imageChanged(image, now);
+    watch.replaceableOn(101);
+    run(SESSION, 1, 2);
+  }
+
   private long registeredMember(int id) {
     return Objects.requireNonNull(BrokersImage.of(image).find(broker(id))).memberUid();
   }

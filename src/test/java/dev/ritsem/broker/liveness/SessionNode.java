@@ -158,7 +158,9 @@ final class SessionNode {
                 .formatted(id))
         .withFallback(SharedJournal.config(store))
         .withFallback(MetadataSerializer.config())
-        .withFallback(ControlMessageSerializer.config(ControllerHost.HostMessage.class))
+        .withFallback(
+            ControlMessageSerializer.config(
+                ControllerHost.HostMessage.class, HeartbeatUnanswered.class))
         .withFallback(ConfigFactory.load());
   }
 

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.ritsem.broker.liveness.ClusterRoles;
+import dev.ritsem.broker.liveness.HeartbeatUnanswered;
 import dev.ritsem.broker.liveness.membership.ControllerHost;
 import dev.ritsem.broker.liveness.membership.MembershipTimings;
 import dev.ritsem.broker.metadata.publishing.ControlMessageSerializer;
@@ -117,7 +118,9 @@ public final class ClusterAkkaConfig {
   /** The serialization of all messages between nodes. */
   public static final Config MESSAGES =
       ControlMessageSerializer.config(
-          ClusterFormation.Message.class, ControllerHost.HostMessage.class);
+          ClusterFormation.Message.class,
+          ControllerHost.HostMessage.class,
+          HeartbeatUnanswered.class);
 
   private ClusterAkkaConfig() {}
 

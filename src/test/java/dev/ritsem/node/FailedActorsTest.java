@@ -112,7 +112,7 @@ class FailedActorsTest {
     failAndRecover("replicas/scrubber", RunningActors::fail);
     assertThat(nodes).as("nodes that were not restarted").allMatch(one -> one.runs() == 1);
 
-    failAndRecover("replicas/directories/cleaner", RunningActors::fail);
+    failAndRecover("replicas/directory-N/cleaner", RunningActors::fail);
     failAndRecover(CONTROLLER, FailedActorsTest::kill);
 
     assertThat(nodes.stream().mapToLong(one -> one.restarts().nodeCount()).sum()).isEqualTo(2);

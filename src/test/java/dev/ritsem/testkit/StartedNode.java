@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.node.BoundEndpoint;
 import dev.ritsem.node.RitsemNode;
@@ -75,15 +76,17 @@ public final class StartedNode implements AutoCloseable {
 
   /** The same with another clock. */
   public static StartedNode with(Map<String, String> settings, Clock clock) {
+    return with(settings, clock, NioDisk.INSTANCE);
+  }
+
+  /** The same with another disk. */
+  public static StartedNode with(Map<String, String> settings, Clock clock, Disk disk) {
     Map<String, String> all = new HashMap<>(TestNode.QUICK);
     all.put("listeners", "PLAINTEXT://127.0.0.1:0");
     all.putAll(settings);
     return new StartedNode(
         new NodeStart()
-            .run(
-                NodeSettings.of(all),
-                ConfigFactory.empty(),
-                new SystemResources(clock, NioDisk.INSTANCE)));
+            .run(NodeSettings.of(all), ConfigFactory.empty(), new SystemResources(clock, disk)));
   }
 
   /** Starts a node with these settings only. */

@@ -134,8 +134,15 @@ public final class FairExecutor {
    * order: those that are ready too early would fill the memory.
    */
   public static FairExecutor inOrder(Executor target, int parallelismMax) {
+    return inOrder(target, parallelismMax, Integer.MAX_VALUE);
+  }
+
+  /**
+   * The same with a limit for {@link #executeOrShed} on the tasks that wait for the parallelism.
+   */
+  public static FairExecutor inOrder(Executor target, int parallelismMax, int deferredMax) {
     return new FairExecutor(
-        target, () -> parallelismMax, Integer.MAX_VALUE, OLDEST_FIRST, null, null, null);
+        target, () -> parallelismMax, deferredMax, OLDEST_FIRST, null, null, null);
   }
 
   /** The same, limited only by the threads and the queue of the target. */

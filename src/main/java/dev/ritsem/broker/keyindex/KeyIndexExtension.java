@@ -18,8 +18,11 @@ import java.util.concurrent.Executor;
 public final class KeyIndexExtension implements ReplicaExtension {
   private final KeyIndexMemory memory;
 
-  /** The indexes' share of the node's threads, in which topic prefixes take turns. */
-  private final Map<Executor, PrefixExecutor> threads = new ConcurrentHashMap<>();
+  /** The indexes' share of the node's threads. */
+  private final Map<Executor, Executor> threads = new ConcurrentHashMap<>();
+
+  /** Each log directory's part of that share, in which topic prefixes take turns. */
+  private final Map<Executor, PrefixExecutor> turns = new ConcurrentHashMap<>();
 
   private final int threadsMax;
 
@@ -54,10 +57,12 @@ public final class KeyIndexExtension implements ReplicaExtension {
 
   @Override
   public RoleExtension begin(Context context) {
-    PrefixExecutor shared =
+    Executor ofIndexes =
         threads.computeIfAbsent(
-            context.blockingIo(),
-            all -> new PrefixExecutor(FairExecutor.inOrder(all, threadsMax).of(this)));
+            context.blockingIo(), all -> FairExecutor.inOrder(all, threadsMax).of(this));
+    PrefixExecutor shared =
+        turns.computeIfAbsent(
+            context.directory().allButOneOf(ofIndexes, threadsMax), PrefixExecutor::new);
     return new KeyIndexRole(context, memory, shared.of(context.log().id().topic()));
   }
 }

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.Partition;
@@ -14,9 +15,11 @@ import dev.ritsem.broker.server.handler.RequestDeadline;
 import dev.ritsem.wire.calls.KeyPage;
 import dev.ritsem.wire.calls.KeyRead;
 import dev.ritsem.wire.calls.KeySequences;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,9 @@ public final class ReadKeyHandler {
   /** What a waiting call takes beside its located page. */
   static final long CALL_BYTES = 4_000;
 
+  /** So many calls may wait for a reader in each log directory. */
+  private static final int WAITING_MAX = 1_000;
+
   /** What a record or a header takes beside its bytes. */
   private static final long OBJECT_BYTES = 64;
 
@@ -36,7 +42,9 @@ public final class ReadKeyHandler {
 
   private final PartitionLookup partitions;
   private final LeaderConfirmation confirmation;
-  private final FairExecutor readers;
+  private final Executor pool;
+  private final int threads;
+  private final Map<DirectoryThreads, FairExecutor> turns = new ConcurrentHashMap<>();
   private final long locatedBytesMax;
 
   /** By account, the calls that wait for their confirmation or a reader, also too late. */
@@ -46,17 +54,20 @@ public final class ReadKeyHandler {
   private final Limiter<String> unsentBytes = new Limiter<>();
 
   /**
-   * @param readers read and encode pages; their number and their queue must be bounded
+   * @param pool reads and encodes pages
+   * @param threads of the pool, at least two
    * @param locatedBytesMax for the calls of one account that wait for them
    */
   public ReadKeyHandler(
       PartitionLookup partitions,
       LeaderConfirmation confirmation,
-      Executor readers,
+      Executor pool,
+      int threads,
       long locatedBytesMax) {
     this.partitions = partitions;
     this.confirmation = confirmation;
-    this.readers = FairExecutor.inOrder(readers);
+    this.pool = pool;
+    this.threads = threads;
     this.locatedBytesMax = locatedBytesMax;
   }
 
@@ -78,7 +89,7 @@ public final class ReadKeyHandler {
               .formatted(read.topic(), KeySequences.TOPIC_CONFIG));
     }
     CompletionStage<KeyLookup> lookup = KeyIndexExtension.find(partition, read);
-    Call call = new Call(context, owner);
+    Call call = new Call(context, owner, readersOf(partition));
     Callbacks.onComplete(
         lookup.thenCompose(call::answer),
         (answered, failure) -> {
@@ -92,16 +103,25 @@ public final class ReadKeyHandler {
                 partition, page.orElseThrow(() -> new WireException(ErrorCode.REQUEST_TIMED_OUT))));
   }
 
+  private FairExecutor readersOf(Partition partition) {
+    return turns.computeIfAbsent(
+        partition.threads(),
+        directory ->
+            FairExecutor.inOrder(directory.allButOneOf(pool, threads), threads, WAITING_MAX));
+  }
+
   /** The way of one page from its index to the event loop. */
   private final class Call {
     private final String owner;
+    private final FairExecutor readers;
     private final Executor loop;
     private final CompletableFuture<Optional<KeyPage>> page = new CompletableFuture<>();
 
     /** The page, or nothing at the deadline. */
     private final CompletableFuture<Optional<KeyPage>> inTime;
 
-    Call(RequestContext context, String owner) {
+    Call(RequestContext context, String owner, FairExecutor readers) {
+      this.readers = readers;
       this.owner = owner;
       this.loop = context.connection().eventLoop();
       this.inTime = RequestDeadline.within(TIMEOUT_MS, context, page, Optional.empty());

@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.LogTiering;
 import dev.ritsem.broker.log.producer.ProducerListing;
@@ -53,6 +54,11 @@ public interface Partition {
   /** Whether its log is not open, because nothing has used its records for long. */
   default boolean isIdle() {
     return false;
+  }
+
+  /** Limits the threads that may wait for the disk of its log directory. */
+  default DirectoryThreads threads() {
+    return DirectoryThreads.ALL;
   }
 
   /** Counts the traffic of the topic. */

@@ -4,6 +4,7 @@ import akka.Done;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.wire.calls.VerificationStatus;
@@ -98,4 +99,9 @@ public interface Replicas {
 
   /** The log directories that refuse the records of producers. */
   List<Path> fullDirectories();
+
+  /** Limits the threads of work that is queued before its log directory is known. */
+  default DirectoryThreads threadsOfAnyDirectory() {
+    return DirectoryThreads.ALL;
+  }
 }

@@ -17,7 +17,7 @@ public final class ReplicationSettings {
           .documentation(
               "Number of threads for disk operations that block: flushes, retention, recovery."
                   + " As many more read old records for clients. With several log directories, each"
-                  + " may use this many, and the node has three times as many.")
+                  + " may use this many of each kind, and the node has three times as many.")
           .build();
 
   public static final Setting<Long> LAG_TIME_MAX_MS =

@@ -11,6 +11,7 @@ import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.broker.log.KeyedBatches;
 import dev.ritsem.broker.log.KeyedBatches.Numbered;
 import dev.ritsem.broker.log.Log;
@@ -129,7 +130,13 @@ class KeyedLeaderTest {
     KeyIndexRole role =
         new KeyIndexRole(
             new ReplicaExtension.Context(
-                log, leader, clock, blockingIo::add, () -> wakes.add(true), delay -> {}),
+                log,
+                leader,
+                clock,
+                blockingIo::add,
+                DirectoryThreads.ALL,
+                () -> wakes.add(true),
+                delay -> {}),
             memory,
             blockingIo::add);
     for (int i = 1; i <= 3; i++) {
@@ -158,7 +165,13 @@ class KeyedLeaderTest {
     KeyIndexRole role =
         new KeyIndexRole(
             new ReplicaExtension.Context(
-                log, leader, clock, blockingIo::add, () -> wakes.add(true), delay -> {}),
+                log,
+                leader,
+                clock,
+                blockingIo::add,
+                DirectoryThreads.ALL,
+                () -> wakes.add(true),
+                delay -> {}),
             memory,
             blockingIo::add);
     List<ErrorCode> errors = new ArrayList<>();
@@ -638,6 +651,25 @@ class KeyedLeaderTest {
     assertThat(other.toCompletableFuture()).isDone();
   }
 
+  @Test
+  void aHungLogDirectoryLeavesAThreadToTheIndexesOfAnother() {
+    KeyIndexExtension extension = new KeyIndexExtension(0);
+    Executor threads = blockingIo::add;
+    DirectoryThreads hung = new DirectoryThreads(10);
+    for (int i = 0; i < 10; i++) {
+      var unused = roleOf("hung" + i, extension, threads, hung).find(READ);
+    }
+    // These tasks have begun, and never end.
+    blockingIo.clear();
+
+    var other = roleOf("other", extension, threads, new DirectoryThreads(10)).find(READ);
+    while (!blockingIo.isEmpty()) {
+      blockingIo.remove().run();
+    }
+
+    assertThat(other.toCompletableFuture()).isDone();
+  }
+
   /** A waiting task would keep its keys and the log of a deleted topic. */
   @Test
   void anEndedRoleLeavesNothingWithItsTurn() {
@@ -659,13 +691,19 @@ class KeyedLeaderTest {
   }
 
   private KeyIndexRole roleOf(String topic, KeyIndexExtension extension, Executor threads) {
+    return roleOf(topic, extension, threads, DirectoryThreads.ALL);
+  }
+
+  private KeyIndexRole roleOf(
+      String topic, KeyIndexExtension extension, Executor threads, DirectoryThreads share) {
     TopicIdPartition id = new TopicIdPartition(new TopicId(9, topic.hashCode()), topic, 0);
     Path directory = Path.of("/data", topic + "-0");
     Log own = Log.open(new SimulatedDisk(), directory, id, CONFIG, clock, OpenState.UNKNOWN);
     KeyedBatches.attachIndex(own);
     return (KeyIndexRole)
         extension.begin(
-            new ReplicaExtension.Context(own, leader, clock, threads, () -> {}, delay -> {}));
+            new ReplicaExtension.Context(
+                own, leader, clock, threads, share, () -> {}, delay -> {}));
   }
 
   private static long acceptedReads(KeyIndexRole role) {
@@ -684,7 +722,8 @@ class KeyedLeaderTest {
   }
 
   private ReplicaExtension.Context context(Executor threads) {
-    return new ReplicaExtension.Context(log, leader, clock, threads, () -> {}, delay -> {});
+    return new ReplicaExtension.Context(
+        log, leader, clock, threads, DirectoryThreads.ALL, () -> {}, delay -> {});
   }
 
   private void useSmallestHeap() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.broker.log.KeyedBatches;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;
@@ -14,6 +15,7 @@ import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.handler.LeaderConfirmation;
+import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.wire.calls.KeyPage;
@@ -42,14 +44,18 @@ class ReadKeyHandlerTest {
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final Queue<Runnable> waiting = new ArrayBlockingQueue<>(5);
 
+  private final LedPartitions partitions = new LedPartitions();
+  private final LedPartition partition =
+      partitions.add(
+          new TopicIdPartition(new TopicId(1, 1), "topic", 0),
+          LogConfig.defaults().with(TopicSettings.KEY_INDEX, true));
+
   private ReadKeyHandler handler(long locatedBytesMax, int valueBytes) {
-    LedPartitions partitions = new LedPartitions();
-    Log log =
-        partitions
-            .add(
-                new TopicIdPartition(new TopicId(1, 1), "topic", 0),
-                LogConfig.defaults().with(TopicSettings.KEY_INDEX, true))
-            .log();
+    return handler(locatedBytesMax, valueBytes, Integer.MAX_VALUE);
+  }
+
+  private ReadKeyHandler handler(long locatedBytesMax, int valueBytes, int threads) {
+    Log log = partition.log();
     Header[] first = {new RecordHeader(KeySequences.EXPECTED_HEADER, KeySequences.headerValue(0))};
     SimpleRecord record = new SimpleRecord(0, KEY, new byte[valueBytes], first);
     log.appendAsLeader(
@@ -61,6 +67,7 @@ class ReadKeyHandlerTest {
         lookup,
         new LeaderConfirmation(lookup, (broker, api, sent, highest) -> new CompletableFuture<>()),
         this::enqueue,
+        threads,
         locatedBytesMax);
   }
 
@@ -75,6 +82,30 @@ class ReadKeyHandlerTest {
 
     assertThat(other).isCompletedWithValueMatching(page -> page.records().size() == 1);
     assertThatThrownBy(() -> flood.get(4).getNow(null)).hasMessageContaining("Too many reads");
+  }
+
+  @Test
+  void aHungLogDirectoryLeavesAReaderToAnother() {
+    ReadKeyHandler handler = handler(Long.MAX_VALUE, 1, 3);
+    partition.moveTo(new DirectoryThreads(10));
+    var unused = Stream.generate(() -> read(handler, "ada")).limit(5).toList();
+    assertThat(waiting).as("the threads that get stuck").hasSize(2);
+    waiting.clear();
+
+    partition.moveTo(new DirectoryThreads(10));
+    CompletableFuture<KeyPage> other = read(handler, "ada");
+    runReaders();
+
+    assertThat(other).isCompleted();
+  }
+
+  @Test
+  void aDirectoryShedsTheReadsBeyondItsQueue() {
+    ReadKeyHandler handler = handler(Long.MAX_VALUE, 1, 2);
+
+    var flood = Stream.generate(() -> read(handler, "ada")).limit(1_005).toList();
+
+    assertThat(flood).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(3);
   }
 
   @Test

@@ -31,14 +31,17 @@ public record CleanerLimits(
     this(offsetMapBytes, loadFactor, bufferBytes, stepBytes, Integer.MAX_VALUE);
   }
 
-  /** The limits of one compaction, if {@code log.cleaner.threads} run at a time. */
-  public static CleanerLimits of(Settings settings) {
+  /**
+   * The limits of one compaction, if {@code log.cleaner.threads} run at a time in each of so many
+   * log directories.
+   */
+  public static CleanerLimits of(Settings settings, int directories) {
     int threads = Math.max(1, settings.get(CleanerSettings.THREADS));
     double perSecond = settings.get(CleanerSettings.IO_MAX_BYTES_PER_SECOND);
     int buffer = settings.get(CleanerSettings.IO_BUFFER_SIZE) / threads / 2;
     long heapMax = MemoryArea.COMPACTION.bytes(settings);
     return new CleanerLimits(
-        Math.min(settings.get(CleanerSettings.DEDUPE_BUFFER_SIZE), heapMax) / threads,
+        Math.min(settings.get(CleanerSettings.DEDUPE_BUFFER_SIZE), heapMax / directories) / threads,
         Math.min(1, settings.get(CleanerSettings.IO_BUFFER_LOAD_FACTOR)),
         Math.max(BUFFER_BYTES_MIN, Math.min(BUFFER_BYTES_MAX, buffer)),
         (long) Math.max(1, Math.min(STEP_BYTES_MAX, perSecond / STEPS_PER_SECOND)),

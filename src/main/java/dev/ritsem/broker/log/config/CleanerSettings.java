@@ -22,7 +22,8 @@ public final class CleanerSettings {
       Setting.ofInt("log.cleaner.threads", 1)
           .dynamic()
           .atLeast(0)
-          .documentation("Maximum number of logs that are compacted at the same time.")
+          .documentation(
+              "Maximum number of logs that are compacted at the same time in each log directory.")
           .addTo(DECLARED);
 
   public static final Setting<Long> BACKOFF_MS =
@@ -38,9 +39,9 @@ public final class CleanerSettings {
           .atLeast(1L)
           .unit("bytes")
           .documentation(
-              "Maximum memory for key deduplication, at 24 bytes per key, divided among"
-                  + " log.cleaner.threads. Allocated only during compaction and capped at a"
-                  + " seventh of ritsem.memory.budget.bytes.")
+              "Maximum memory for key deduplication in each log directory, at 24 bytes per key,"
+                  + " divided among log.cleaner.threads. Allocated only during compaction. The"
+                  + " directories share at most a seventh of ritsem.memory.budget.bytes equally.")
           .addTo(DECLARED);
 
   public static final Setting<Double> IO_BUFFER_LOAD_FACTOR =

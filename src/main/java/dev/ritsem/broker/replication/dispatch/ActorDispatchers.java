@@ -36,8 +36,8 @@ public final class ActorDispatchers {
   private static final String SHUTDOWN_TIMEOUT = "10 ms";
 
   /**
-   * With several log directories, {@link #BLOCKING_IO} has so many times the threads that one may
-   * take: for a hung directory, for the node's other work that may hang on it, and for the rest.
+   * With several log directories, each pool has so many times the threads that one may take: for a
+   * hung directory, for the node's other work that may hang on it, and for the rest.
    */
   private static final int DIRECTORY_SHARES = 3;
 
@@ -59,8 +59,9 @@ public final class ActorDispatchers {
     for (int i = 0; i < eventLoops; i++) {
       putLoop(values, EVENT_LOOP_PREFIX + i, i);
     }
-    putPool(values, BLOCKING_IO, blockingIoThreads * (logDirectories > 1 ? DIRECTORY_SHARES : 1));
-    putPool(values, BLOCKING_READS, blockingIoThreads);
+    int threads = blockingIoThreads * (logDirectories > 1 ? DIRECTORY_SHARES : 1);
+    putPool(values, BLOCKING_IO, threads);
+    putPool(values, BLOCKING_READS, threads);
     return ConfigFactory.parseMap(values, "dispatchers of this node");
   }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.replication.extension;
 
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogAttachment;
@@ -32,6 +33,7 @@ public interface ReplicaExtension {
    * What an extension gets for the duration of one role.
    *
    * @param leader null if the replica follows
+   * @param directory of the log
    * @param wake has {@link RoleExtension#proceed} called soon; thread-safe
    * @param wakeAfter has {@link RoleExtension#timeReached} called after a delay, unless such a call
    *     is already due
@@ -41,6 +43,7 @@ public interface ReplicaExtension {
       @Nullable LeaderRole leader,
       Clock clock,
       Executor blockingIo,
+      DirectoryThreads directory,
       Runnable wake,
       Consumer<Duration> wakeAfter) {}
 }

@@ -10,6 +10,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.Log;
@@ -30,7 +31,6 @@ import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.healing.RequestedVerifications;
 import dev.ritsem.broker.replication.journal.LocalJournalSetup;
-import dev.ritsem.broker.replication.replica.DirectoryThreads;
 import dev.ritsem.broker.replication.replica.IsrProposals;
 import dev.ritsem.broker.replication.replica.IsrWatch;
 import dev.ritsem.broker.replication.replica.ReplicaEntity;
@@ -66,6 +66,7 @@ public final class LocalReplicas implements Replicas {
   private final List<Path> offlineDirectories;
   private final List<FreeSpaceWatch> space;
   private final Executor blockingIo;
+  private final DirectoryThreads anyDirectory;
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private final ImagePublisher.Subscription subscription;
 
@@ -83,6 +84,7 @@ public final class LocalReplicas implements Replicas {
     this.memory = parts.memory();
     ImagePublisher images = parts.images();
     this.blockingIo = blockingIo;
+    this.anyDirectory = newShare(parts);
     this.space =
         directories.stream()
             .map(one -> new FreeSpaceWatch(one, parts.disk(), parts.settings()))
@@ -239,10 +241,7 @@ public final class LocalReplicas implements Replicas {
     List<LogDirectory> others =
         parts.directories().stream().filter(one -> one != directory).toList();
     boolean othersOffline = !parts.offlineDirectories().isEmpty();
-    DirectoryThreads threads =
-        others.isEmpty() && !othersOffline
-            ? DirectoryThreads.ALL
-            : new DirectoryThreads(settings.get(ReplicationSettings.BACKGROUND_THREADS));
+    DirectoryThreads threads = newShare(parts);
     return new ReplicaDirectory(
         directory,
         parts.disk(),
@@ -252,6 +251,12 @@ public final class LocalReplicas implements Replicas {
             threads.of(blockingIo), settings.get(LogSettings.RECOVERY_THREADS_PER_DATA_DIR)),
         others,
         othersOffline);
+  }
+
+  private static DirectoryThreads newShare(Parts parts) {
+    return parts.directories().size() + parts.offlineDirectories().size() > 1
+        ? new DirectoryThreads(parts.settings().get().get(ReplicationSettings.BACKGROUND_THREADS))
+        : DirectoryThreads.ALL;
   }
 
   private static LogDirectoryPlacement placement(Parts parts, Executor blockingIo) {
@@ -323,6 +328,11 @@ public final class LocalReplicas implements Replicas {
   public boolean isOffline(Path logDirectory) {
     return offlineDirectories.contains(logDirectory)
         || directories.stream().anyMatch(one -> one.path().equals(logDirectory) && one.hasFailed());
+  }
+
+  @Override
+  public DirectoryThreads threadsOfAnyDirectory() {
+    return anyDirectory;
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.TokenBucket;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.CleanableLog;
 import dev.ritsem.broker.log.Log;
@@ -47,7 +48,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the logs of compacted topics, of leaders and followers: periodically selects the next
+ * Compacts the logs of one log directory, of leaders and followers: periodically selects the next
  * ones by {@link OverdueShare} and {@link CleaningTurns}, up to {@code log.cleaner.threads} at
  * once. A {@code LogWorker} runs each.
  *
@@ -82,8 +83,15 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private record Checkpointed(RunningCompaction run, @Nullable Throwable fault)
       implements Command {}
 
-  /** What the cleaner is built with. */
+  /**
+   * What the cleaner is built with.
+   *
+   * @param cleaners how many the node has; they share its memory for compaction and the throttle
+   */
   record Parts(
+      LogHome directory,
+      int cleaners,
+      TokenBucket throttle,
       Supplier<Settings> settings,
       Supplier<ClusterImage> image,
       ReplicaRegistry registry,
@@ -104,6 +112,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
+  private final Executor threads;
   private final LogWorkers workers;
   private final InternalLogGrowth growth;
 
@@ -128,12 +137,14 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     this.timers = timers;
     this.parts = parts;
     this.settings = parts.settings().get();
+    this.threads = parts.directory().threads().of(parts.blockingIo());
     this.workers =
         new LogWorkers(
             context,
             parts.blockingIo(),
             parts.clock(),
-            () -> parts.settings().get().get(CleanerSettings.IO_MAX_BYTES_PER_SECOND));
+            () -> parts.settings().get().get(CleanerSettings.IO_MAX_BYTES_PER_SECOND),
+            parts.throttle());
     this.growth = new InternalLogGrowth(parts.registry());
     if (settings.get(CleanerSettings.ENABLE)) {
       timers.startTimerWithFixedDelay(new GrowthCheckDue(), InternalLogGrowth.INTERVAL);
@@ -179,7 +190,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
       Set<TopicPartition> underWay = Set.copyOf(runs.keySet());
       getContext()
           .pipeToSelf(
-              CompletableFuture.supplyAsync(() -> scan(underWay), parts.blockingIo()),
+              CompletableFuture.supplyAsync(() -> scan(underWay), threads),
               (found, fault) -> new Scanned(found == null ? List.of() : found, fault));
     }
     return this;
@@ -191,6 +202,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     for (ReplicaHandle partition : parts.registry().all()) {
       Log log = partition.status().log();
       if (log != null
+          && partition.home() == parts.directory()
           && log.config().compacts()
           && hasRoom(partition)
           && !partition.isUncleanable()
@@ -296,7 +308,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   private void begin(Found found) {
     ReplicaHandle partition = found.partition();
-    CleanerLimits limits = CleanerLimits.of(settings);
+    CleanerLimits limits = CleanerLimits.of(settings, parts.cleaners());
     PeakMemory memory = new PeakMemory(partition.memory().transients(), ACCOUNT);
     long salt = parts.salts().getAsLong();
     boolean deletionsExpire = areAllInSync(partition);
@@ -333,11 +345,11 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     }
     LogCompaction.Result result = done.result();
     tell(run, result);
-    LogHome home = run.found().partition().home();
     getContext()
         .pipeToSelf(
             CompletableFuture.runAsync(
-                () -> home.checkpointCleaned(done, result.cleanedUpToOffset()), parts.blockingIo()),
+                () -> parts.directory().checkpointCleaned(done, result.cleanedUpToOffset()),
+                threads),
             (nothing, fault) -> new Checkpointed(run, fault));
     return this;
   }

@@ -9,8 +9,10 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.TokenBucket;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.disk.LogIoException;
@@ -24,9 +26,7 @@ import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,9 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodic tasks of the log directories: checks open files, writes checkpoint files, removes
- * deleted files, runs the cleaner, and closes the directories at shutdown. One task at a time, on
- * the blocking-I/O dispatcher.
+ * Periodic tasks of one log directory: checks open files, writes checkpoint files, removes deleted
+ * files, runs the cleaner, and closes the directory at shutdown. One task at a time, on the
+ * blocking-I/O dispatcher.
  */
 final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMaintenance.Command> {
   private static final Logger logger = LoggerFactory.getLogger(LogDirectoryMaintenance.class);
@@ -52,16 +52,14 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
 
   sealed interface Command {}
 
-  /** From the supervisor, when no replica is left: close all directories, then stop. */
+  /** From the supervisor, when no replica is left: close the directory, then stop. */
   record Close(Set<ReplicaHandle> closedCleanly, CompletableFuture<Done> done) implements Command {}
 
   private record CleanerStopped() implements Command {}
 
   private record WorkDue(Work work) implements Command {}
 
-  private record WorkDone(
-      Work work, Map<ReplicaDirectory, LogIoException> faults, @Nullable Throwable bug)
-      implements Command {}
+  private record WorkDone(Work work, @Nullable Throwable failure) implements Command {}
 
   /** In order of urgency. */
   private enum Work {
@@ -76,6 +74,8 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   /**
    * The parts that it needs.
    *
+   * @param directories how many the node has
+   * @param compactions their common throttle
    * @param allOpened complete when the registry has all replicas of the broker; before that,
    *     nothing replaces the checkpoints, and a stop is not an orderly one
    * @param supervisor gets the faults
@@ -84,7 +84,9 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       BrokerId self,
       Supplier<Settings> settings,
       Supplier<ClusterImage> image,
-      List<ReplicaDirectory> directories,
+      ReplicaDirectory directory,
+      int directories,
+      TokenBucket compactions,
       ReplicaRegistry registry,
       Clock clock,
       LongSupplier salts,
@@ -94,10 +96,11 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       ActorRef<ReplicaSupervisor.Command> supervisor) {}
 
   private final Parts parts;
+  private final ReplicaDirectory directory;
   private final TimerScheduler<Command> timers;
   private final ActorRef<LogCleaner.Command> cleaner;
   private final Set<Work> due = EnumSet.noneOf(Work.class);
-  private final Map<ReplicaDirectory, OpenFileChecks> fileChecks = new HashMap<>();
+  private final OpenFileChecks fileChecks;
   private @Nullable Work running;
   private @Nullable Close closing;
 
@@ -105,12 +108,17 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
     super(context);
     this.parts = parts;
+    this.directory = parts.directory();
+    this.fileChecks = new OpenFileChecks(directory);
     this.timers = timers;
     this.cleaner =
         Supervised.child(
             context,
             LogCleaner.create(
                 new LogCleaner.Parts(
+                    directory,
+                    parts.directories(),
+                    parts.compactions(),
                     parts.settings(),
                     parts.image(),
                     parts.registry(),
@@ -175,27 +183,28 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       Close last = closing;
       getContext()
           .pipeToSelf(
-              CompletableFuture.supplyAsync(() -> work(next, last), parts.blockingIo()),
-              (faults, bug) -> new WorkDone(next, faults == null ? Map.of() : faults, bug));
+              CompletableFuture.runAsync(
+                  () -> work(next, last), directory.threads().of(parts.blockingIo())),
+              (nothing, failure) -> new WorkDone(next, CompletionCause.ofNullable(failure)));
     }
   }
 
   private Behavior<Command> onWorkDone(WorkDone done) {
     running = null;
     if (done.work() == Work.CLOSE && closing != null) {
-      Throwable fault = done.faults().values().stream().findFirst().orElse(null);
-      return closed(closing.done(), done.bug() == null ? fault : done.bug());
+      return closed(closing.done(), done.failure());
     }
-    if (done.bug() != null) {
-      logger.error("{} failed for the log directories", done.work(), done.bug());
+    if (done.failure() instanceof LogIoException fault) {
+      report(done.work(), fault);
+    } else if (done.failure() != null) {
+      logger.error("{}: {} failed", directory.path(), done.work(), done.failure());
     }
-    done.faults().forEach((directory, fault) -> report(directory, done.work(), fault));
     workOn();
     return this;
   }
 
   /** The next run retries; until then a restart scans more of the logs. */
-  private void report(ReplicaDirectory directory, Work work, LogIoException fault) {
+  private void report(Work work, LogIoException fault) {
     String what = work + " failed";
     logger.warn("{}: {}", directory.path(), what, fault);
     parts.supervisor().tell(new ReplicaSupervisor.DirectoryFaulted(directory, what, fault));
@@ -210,23 +219,11 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
     return Behaviors.stopped();
   }
 
-  /** On the blocking-I/O dispatcher. Errors in one directory do not affect others. */
-  private Map<ReplicaDirectory, LogIoException> work(Work work, @Nullable Close last) {
-    Map<ReplicaDirectory, LogIoException> faults = new HashMap<>();
-    for (ReplicaDirectory directory : parts.directories()) {
-      try {
-        work(work, directory, last);
-      } catch (LogIoException e) {
-        faults.put(directory, e);
-      }
-    }
-    return faults;
-  }
-
-  private void work(Work work, ReplicaDirectory directory, @Nullable Close last) {
-    List<ReplicaHandle> here = replicasIn(directory);
+  /** On the blocking-I/O dispatcher. */
+  private void work(Work work, @Nullable Close last) {
+    List<ReplicaHandle> here = replicas();
     switch (work) {
-      case FILE_CHECK -> fileChecks.computeIfAbsent(directory, OpenFileChecks::new).run(here);
+      case FILE_CHECK -> fileChecks.run(here);
       case REMOVAL -> {
         long strayRetentionMs = parts.settings().get().get(LogSettings.STRAY_RETENTION_MS);
         directory.removeDeleted(
@@ -241,9 +238,9 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
               directory.checkpointed(here),
               last != null && areAllClosed(here, last.closedCleanly()),
               parts.brokerEpoch().getAsLong());
-      case HIGH_WATERMARKS -> write(Checkpoint.HIGH_WATERMARKS, directory, here);
-      case RECOVERY_POINTS -> write(Checkpoint.RECOVERY_POINTS, directory, here);
-      case LOG_START_OFFSETS -> write(Checkpoint.LOG_START_OFFSETS, directory, here);
+      case HIGH_WATERMARKS -> write(Checkpoint.HIGH_WATERMARKS, here);
+      case RECOVERY_POINTS -> write(Checkpoint.RECOVERY_POINTS, here);
+      case LOG_START_OFFSETS -> write(Checkpoint.LOG_START_OFFSETS, here);
     }
   }
 
@@ -262,7 +259,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
         && replica.lag() == 0;
   }
 
-  private List<ReplicaHandle> replicasIn(ReplicaDirectory directory) {
+  private List<ReplicaHandle> replicas() {
     return parts.registry().all().stream().filter(one -> one.home() == directory).toList();
   }
 
@@ -272,9 +269,9 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   }
 
   /** A checkpoint replaces the previous one, so it is only written when all logs are open. */
-  private void write(Checkpoint checkpoint, ReplicaDirectory directory, List<ReplicaHandle> here) {
+  private void write(Checkpoint checkpoint, List<ReplicaHandle> here) {
     if (parts.allOpened().isDone() && here.stream().noneMatch(ReplicaHandle::isOpening)) {
-      directory.write(checkpoint, () -> directory.checkpointed(replicasIn(directory)));
+      directory.write(checkpoint, () -> directory.checkpointed(replicas()));
     }
   }
 

@@ -20,9 +20,13 @@ import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.limit.TokenBucket;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogMove;
 import dev.ritsem.broker.metadata.controller.Controller;
@@ -46,6 +50,7 @@ import dev.ritsem.broker.replication.replica.ReplicaRegistry;
 import dev.ritsem.broker.supervision.Supervised;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -185,7 +190,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private final WakingReplicas waking;
   private final SelfHealing healing;
   private final Set<ReplicaHandle> closedCleanly = new HashSet<>();
-  private final ActorRef<LogDirectoryMaintenance.Command> directoryMaintenance;
+  private final List<ActorRef<LogDirectoryMaintenance.Command>> directoryMaintenance;
   private final AtomicReference<ClusterImage> image = new AtomicReference<>(ClusterImage.EMPTY);
 
   /** Later than {@link Parts#ready} if the first images are older than some files. */
@@ -232,23 +237,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
                 node.leading().clock(),
                 parts.salts(),
                 parts.blockingIo()));
-    this.directoryMaintenance =
-        Supervised.child(
-            context,
-            LogDirectoryMaintenance.create(
-                new LogDirectoryMaintenance.Parts(
-                    parts.self(),
-                    parts.settings(),
-                    image::get,
-                    parts.placement().directories(),
-                    parts.registry(),
-                    node.leading().clock(),
-                    parts.salts(),
-                    parts.blockingIo(),
-                    allOpened,
-                    parts.brokerEpoch(),
-                    context.getSelf())),
-            "directories");
+    this.directoryMaintenance = maintainDirectories(node.leading().clock());
     this.offline =
         new OfflineReplicas(
             context,
@@ -279,6 +268,35 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         new ReplicaAssigner(
             parts, replicas, idle, settling, offline, directoryChanges, reopenings, healing);
     this.waking = new WakingReplicas(parts.host().wakingMax(), settling, assigner::startIdle);
+  }
+
+  /** Each directory has its own actors, so that a hung disk stops no work of the others. */
+  private List<ActorRef<LogDirectoryMaintenance.Command>> maintainDirectories(Clock clock) {
+    List<ReplicaDirectory> directories = parts.placement().directories();
+    TokenBucket compactions = new TokenBucket(Duration.ZERO);
+    List<ActorRef<LogDirectoryMaintenance.Command>> all = new ArrayList<>();
+    for (ReplicaDirectory directory : directories) {
+      all.add(
+          Supervised.child(
+              getContext(),
+              LogDirectoryMaintenance.create(
+                  new LogDirectoryMaintenance.Parts(
+                      parts.self(),
+                      parts.settings(),
+                      image::get,
+                      directory,
+                      directories.size(),
+                      compactions,
+                      parts.registry(),
+                      clock,
+                      parts.salts(),
+                      parts.blockingIo(),
+                      allOpened,
+                      parts.brokerEpoch(),
+                      getContext().getSelf())),
+              "directory-" + all.size()));
+    }
+    return all;
   }
 
   /** A failure restarts the node: only a start finds out what state the logs are in. */
@@ -700,9 +718,24 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     CompletableFuture<Done> done = shutdown;
     if (done != null && !closingDirectories && replicas.isEmpty() && directoryChanges.isEmpty()) {
       closingDirectories = true;
-      getContext().unwatch(directoryMaintenance);
-      directoryMaintenance.tell(new LogDirectoryMaintenance.Close(closedCleanly, done));
+      Callbacks.onComplete(
+          CompletableFuture.allOf(
+              directoryMaintenance.stream().map(this::close).toArray(CompletableFuture<?>[]::new)),
+          (closed, fault) -> {
+            if (fault == null) {
+              done.complete(Done.getInstance());
+            } else {
+              done.completeExceptionally(CompletionCause.of(fault));
+            }
+          });
     }
+  }
+
+  private CompletableFuture<Done> close(ActorRef<LogDirectoryMaintenance.Command> directory) {
+    CompletableFuture<Done> closed = new CompletableFuture<>();
+    getContext().unwatch(directory);
+    directory.tell(new LogDirectoryMaintenance.Close(closedCleanly, closed));
+    return closed;
   }
 
   /** Idle followers have no actor that would end with the system. */

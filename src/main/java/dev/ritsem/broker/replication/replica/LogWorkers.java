@@ -40,9 +40,18 @@ public final class LogWorkers {
    */
   public LogWorkers(
       ActorContext<?> parent, Executor blockingIo, Clock clock, DoubleSupplier bytesPerSecond) {
+    this(parent, blockingIo, clock, bytesPerSecond, new TokenBucket(Duration.ZERO));
+  }
+
+  /** The same for work that shares its limit with the workers of other actors. */
+  public LogWorkers(
+      ActorContext<?> parent,
+      Executor blockingIo,
+      Clock clock,
+      DoubleSupplier bytesPerSecond,
+      TokenBucket throttle) {
     this.parent = parent;
     this.blockingIo = blockingIo;
-    TokenBucket throttle = new TokenBucket(Duration.ZERO);
     this.restMs =
         bytes -> throttle.pauseMsAfter(bytes, bytesPerSecond.getAsDouble(), clock.nanoTime());
   }
@@ -55,9 +64,10 @@ public final class LogWorkers {
   public <W extends LogWork> Started<W> start(
       ReplicaHandle partition, CompletionStage<Optional<W>> begun) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
+    Executor threads = partition.threads().of(blockingIo);
     ActorRef<LogWorker.Command> worker =
         parent.spawnAnonymous(
-            LogWorker.create(new LogWorker.Parts(partition, blockingIo, restMs, done), begun));
+            LogWorker.create(new LogWorker.Parts(partition, threads, restMs, done), begun));
     return new Started<>(
         worker,
         done.thenCompose(

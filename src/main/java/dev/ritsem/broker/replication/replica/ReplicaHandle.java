@@ -8,6 +8,7 @@ import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.log.ActiveFile;
@@ -551,6 +552,11 @@ public final class ReplicaHandle implements Partition {
 
   public LogHome home() {
     return home;
+  }
+
+  @Override
+  public DirectoryThreads threads() {
+    return home.threads();
   }
 
   /** The replica as other brokers' followers see it. */

@@ -160,6 +160,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
                 leader,
                 parts.node().clock(),
                 parts.blockingIo(),
+                partition.threads(),
                 () -> self.tell(WakeExtension.PROGRESS),
                 this::wakeExtensionAfter));
   }

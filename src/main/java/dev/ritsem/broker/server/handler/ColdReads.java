@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * connections too, finds them in memory. Usually there are none, and no task is started. Those of
  * the remote storage are downloaded at the same time.
  *
- * <p>Accounts take turns. When the request's time is up or its connection closes, the remaining
- * partitions are {@linkplain #isLeftOut left out}.
+ * <p>Accounts take turns, in each log directory apart. When the request's time is up or its
+ * connection closes, the remaining partitions are {@linkplain #isLeftOut left out}.
  */
 public final class ColdReads {
   private static final Logger log = LoggerFactory.getLogger(ColdReads.class);
@@ -41,7 +41,7 @@ public final class ColdReads {
   /** Nor does a request, counted from its first turn. */
   private static final long REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final FairExecutor readers;
+  private final Function<Partition, FairExecutor> readers;
   private final Connection connection;
   private final String account;
   private final Clock clock;
@@ -57,12 +57,16 @@ public final class ColdReads {
   /** Holds no view of the log: an old one would keep its segments on the heap. */
   private record ColdRead(Partition partition, long offset, int maxBytes) {}
 
-  public ColdReads(FairExecutor readers, Connection connection, Clock clock) {
+  public ColdReads(Function<Partition, FairExecutor> readers, Connection connection, Clock clock) {
     this(readers, connection, connection.account(), clock);
   }
 
   /** The same for a request that a node sends for a user. */
-  public ColdReads(FairExecutor readers, Connection connection, String account, Clock clock) {
+  public ColdReads(
+      Function<Partition, FairExecutor> readers,
+      Connection connection,
+      String account,
+      Clock clock) {
     this.account = account;
     this.readers = readers;
     this.connection = connection;
@@ -142,14 +146,18 @@ public final class ColdReads {
 
   private CompletableFuture<Void> readAll() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    Executor later = readers.continuing(account);
-    readers.of(account).execute(() -> takeTurn(clock.nanoTime(), later, done));
+    nextReaders().of(account).execute(() -> takeTurn(clock.nanoTime(), done));
     return done;
   }
 
-  private void takeTurn(long firstTurnNanos, Executor later, CompletableFuture<Void> done) {
+  private FairExecutor nextReaders() {
+    return readers.apply(wanted.element().partition());
+  }
+
+  private void takeTurn(long firstTurnNanos, CompletableFuture<Void> done) {
     boolean continues = false;
     try {
+      FairExecutor current = nextReaders();
       long begunNanos = clock.nanoTime();
       while (!continues && !wanted.isEmpty() && !isAbandoned) {
         readAhead(wanted.remove());
@@ -157,8 +165,9 @@ public final class ColdReads {
         if (wanted.isEmpty() || nowNanos - firstTurnNanos >= REQUEST_NANOS) {
           break;
         }
-        if (nowNanos - begunNanos >= TURN_NANOS) {
-          later.execute(() -> takeTurn(firstTurnNanos, later, done));
+        FairExecutor next = nextReaders();
+        if (nowNanos - begunNanos >= TURN_NANOS || !next.equals(current)) {
+          next.continuing(account).execute(() -> takeTurn(firstTurnNanos, done));
           continues = true;
         }
       }

@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.broker.Endpoint;
@@ -26,12 +27,16 @@ import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /** Administration of brokers, replicas and their disks. */
 public final class ClusterFeature implements Feature {
+  /** How many requests of one kind read the log directories at the same time. */
+  private static final int DESCRIPTIONS_MAX = 2;
+
   private final ResourceFeature resources;
 
   /**
@@ -54,11 +59,12 @@ public final class ClusterFeature implements Feature {
             () -> resources.report(node),
             TierSettings.isEnabled(node.settings()),
             node.clock());
+    Executor reporters = fewThreads(node);
     node.handlers()
         .calls()
         .addAsync(
             RitsemCalls.DESCRIBE_STORAGE,
-            (empty, caller) -> CompletableFuture.supplyAsync(storage::read, node.blockingIo()));
+            (empty, caller) -> CompletableFuture.supplyAsync(storage::read, reporters));
     BrokerId standalone =
         ClusterSettings.clustered(node.settings(), node.nodeId()) ? null : node.nodeId();
     ChangeVotersHandler voters = new ChangeVotersHandler(node.controller(), node.images());
@@ -96,7 +102,12 @@ public final class ClusterFeature implements Feature {
                 partition -> openLog(node.replicas(), partition),
                 node.replicas()::withoutFiles,
                 node.images(),
-                node.blockingIo()));
+                fewThreads(node)));
+  }
+
+  /** For requests that look at all log directories: each of them gets stuck if one disk hangs. */
+  private static Executor fewThreads(NodeContext node) {
+    return FairExecutor.inOrder(node.blockingIo(), DESCRIPTIONS_MAX).of(node.nodeId());
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.base.time.Clock;
@@ -26,6 +27,7 @@ import dev.ritsem.broker.metadata.config.EffectiveSettings;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metrics.Metrics;
+import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.ReplicationSettings;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
@@ -35,8 +37,11 @@ import dev.ritsem.node.internal.memory.MetadataMemory;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -135,25 +140,35 @@ public record NodeContext(
 
   /** The same before there is a context. */
   public static Executor blockingIoOf(ActorSystem<?> system) {
-    return poolOf(system, ActorDispatchers.BLOCKING_IO);
+    return containingErrors(system.dispatchers().lookup(ActorDispatchers.blockingIo()));
   }
 
   /**
-   * Runs the reads that clients cause. Its queue is in order, so each kind of read must limit how
-   * many tasks it has there.
+   * Runs reads that clients cause, in any log directory. Its queue is in order, so each kind of
+   * read must limit how many tasks it has there.
    */
   Executor blockingReads() {
-    return poolOf(system, ActorDispatchers.BLOCKING_READS);
+    return containingErrors(replicas.threadsOfAnyDirectory().of(readPool()));
   }
 
-  /** For one kind of reads, which may use all threads of {@link #blockingReads}. */
-  FairExecutor blockingReadsInTurn() {
-    return FairExecutor.inOrder(
-        blockingReads(), settings().get(ReplicationSettings.BACKGROUND_THREADS));
+  /** For one kind of reads, which may use all threads that a partition's log directory has. */
+  Function<Partition, FairExecutor> blockingReadsInTurn() {
+    int threadsMax = settings().get(ReplicationSettings.BACKGROUND_THREADS);
+    Map<DirectoryThreads, FairExecutor> turns = new ConcurrentHashMap<>();
+    return partition ->
+        turns.computeIfAbsent(
+            partition.threads(),
+            directory ->
+                FairExecutor.inOrder(containingErrors(directory.of(readPool())), threadsMax));
   }
 
-  private static Executor poolOf(ActorSystem<?> system, String id) {
-    Executor dispatcher = system.dispatchers().lookup(DispatcherSelector.fromConfig(id));
+  private Executor readPool() {
+    return system
+        .dispatchers()
+        .lookup(DispatcherSelector.fromConfig(ActorDispatchers.BLOCKING_READS));
+  }
+
+  private static Executor containingErrors(Executor dispatcher) {
     return task ->
         dispatcher.execute(
             () -> {

@@ -27,8 +27,6 @@ public final class RecordFeature implements Feature {
   /** One can hold a batch, a decompressed record and an encoded page on the heap. */
   private static final int KEY_READER_BYTES = 16 << 20;
 
-  private static final int KEY_READS_WAITING_MAX = 1_000;
-
   private final TransactionFeature transactions;
   private final RegistryFeature registry;
   private final Function<NodeContext, Executor> keyReaders;
@@ -50,7 +48,7 @@ public final class RecordFeature implements Feature {
   /** A bounded pool, so that reads by key cannot starve the threads that flush logs. */
   static Executor dedicatedKeyReaders(NodeContext node) {
     int threads = keyReaderCount(OperationLimit.KEY_PAGES.bytes());
-    ExecutorService pool = IdleThreads.of("ritsem-key-reads", threads, KEY_READS_WAITING_MAX, 0);
+    ExecutorService pool = IdleThreads.of("ritsem-key-reads", threads);
     node.shutdown().onEnd(pool::shutdown);
     return pool;
   }
@@ -85,6 +83,7 @@ public final class RecordFeature implements Feature {
                     partitions,
                     confirmation,
                     keyReaders.apply(node),
+                    keyReaderCount(OperationLimit.KEY_PAGES.bytes()),
                     OperationLimit.LOCATED_PAGES.bytes())
                 ::read);
     FetchHandler fetch =

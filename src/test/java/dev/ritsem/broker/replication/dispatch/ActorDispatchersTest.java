@@ -40,6 +40,11 @@ class ActorDispatchersTest {
 
     assertThat(ActorDispatchers.config(1, 10, 1).getInt(size)).isEqualTo(10);
     assertThat(ActorDispatchers.config(1, 10, 2).getInt(size)).isEqualTo(30);
+    assertThat(
+            ActorDispatchers.config(1, 10, 2)
+                .getConfig(ActorDispatchers.BLOCKING_READS)
+                .getInt("thread-pool-executor.fixed-pool-size"))
+        .isEqualTo(30);
   }
 
   @Test

@@ -55,7 +55,7 @@ public final class FaultyDisk {
   }
 
   /** Passes the path of each operation to an observer, which may delay it. */
-  void beforeEach(Consumer<String> ofPaths) {
+  public void beforeEach(Consumer<String> ofPaths) {
     observer = ofPaths;
   }
 

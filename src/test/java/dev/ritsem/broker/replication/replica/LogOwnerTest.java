@@ -536,7 +536,7 @@ class LogOwnerTest extends LogOwnerFixture {
   private static CompletionStage<Optional<LogCompaction>> beginCleaning(
       ReplicaHandle partition, Log log) {
     CleanableLog target = log.cleaning().candidate(0);
-    CleanerLimits limits = CleanerLimits.of(Settings.defaults());
+    CleanerLimits limits = CleanerLimits.of(Settings.defaults(), 1);
     return partition.runOnLog(
         "a compaction",
         open -> LogCompaction.begin(open, target, limits, /* deletionsExpire= */ true));

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.replication.replica;
 
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.compaction.LogCompaction;

@@ -19,9 +19,12 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
@@ -34,6 +37,12 @@ class ColdReadsTest {
   private final List<String> done = new ArrayList<>();
   private final ManualClock clock = new ManualClock(0);
   private final FairExecutor readers = FairExecutor.inOrder(blocking::add, 2);
+  private final Queue<Runnable> otherBlocking = new ArrayDeque<>();
+  private final FairExecutor otherReaders = FairExecutor.inOrder(otherBlocking::add, 2);
+
+  /** The partitions of another log directory. */
+  private final Set<Partition> elsewhere = Collections.newSetFromMap(new IdentityHashMap<>());
+
   private final ClosableConnection connection = new ClosableConnection();
   private final ColdReads reads = readsOf("user");
 
@@ -44,7 +53,7 @@ class ColdReadsTest {
             connection.eventLoop(),
             Map.of("execute", all -> loop.add((Runnable) all[0])));
     return new ColdReads(
-        readers,
+        partition -> elsewhere.contains(partition) ? otherReaders : readers,
         Replaced.methods(
             Connection.class,
             connection,
@@ -88,6 +97,22 @@ class ColdReadsTest {
 
     assertThat(done).startsWith("flood", "other").hasSize(31);
     assertThat(connection.listeners()).isZero();
+  }
+
+  @Test
+  void eachPartitionIsReadOnAThreadOfItsDirectory() {
+    Partition second = partition(true, () -> done.add("second"));
+    elsewhere.add(second);
+    reads.addIfCold(partition(true, () -> done.add("first")), 5, 100, false);
+    reads.addIfCold(second, 5, 100, false);
+    reads.then(() -> done.add("next"));
+
+    runAll();
+    assertThat(done).containsExactly("first");
+    otherBlocking.remove().run();
+    runAll();
+
+    assertThat(done).containsExactly("first", "second", "next");
   }
 
   @Test

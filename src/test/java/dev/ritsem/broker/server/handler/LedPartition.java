@@ -7,6 +7,7 @@ import dev.ritsem.base.LeadershipLease;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.base.limit.DirectoryThreads;
 import dev.ritsem.broker.keyindex.KeyIndexExtension;
 import dev.ritsem.broker.log.KeyedBatches;
 import dev.ritsem.broker.log.Log;
@@ -56,6 +57,7 @@ public final class LedPartition implements Partition {
   private LogConfig config;
   private final BrokerTopicMetrics metrics = BrokerTopicMetrics.ofAllTopics();
   private final LongAdder readBytes = new LongAdder();
+  private DirectoryThreads threads = DirectoryThreads.ALL;
   private boolean leads = true;
   private @Nullable String lastPayer;
   private CompletionStage<?> open = CompletableFuture.completedFuture(null);
@@ -120,6 +122,16 @@ public final class LedPartition implements Partition {
 
   public Log log() {
     return log;
+  }
+
+  /** Puts it into one of several log directories. */
+  public void moveTo(DirectoryThreads directory) {
+    threads = directory;
+  }
+
+  @Override
+  public DirectoryThreads threads() {
+    return threads;
   }
 
   @Override
@@ -188,7 +200,13 @@ public final class LedPartition implements Partition {
         new KeyIndexExtension(0)
             .begin(
                 new ReplicaExtension.Context(
-                    log, leading, new ManualClock(0), Runnable::run, () -> {}, delay -> {}));
+                    log,
+                    leading,
+                    new ManualClock(0),
+                    Runnable::run,
+                    DirectoryThreads.ALL,
+                    () -> {},
+                    delay -> {}));
     return question.apply(extension.cast(role));
   }
 

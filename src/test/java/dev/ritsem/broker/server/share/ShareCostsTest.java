@@ -172,7 +172,7 @@ class ShareCostsTest {
             values,
             new ShareAcknowledgements(shares, partitions, values),
             RESPONSE_BYTES_MAX,
-            FairExecutor.inOrder(Runnable::run),
+            partition -> FairExecutor.inOrder(Runnable::run),
             clock));
   }
 
@@ -638,7 +638,7 @@ class ShareCostsTest {
                 values,
                 new ShareAcknowledgements(shares, none, values),
                 RESPONSE_BYTES_MAX,
-                FairExecutor.inOrder(Runnable::run),
+                partition -> FairExecutor.inOrder(Runnable::run),
                 clock));
 
     ApiMessage response = HandlerCalls.respond(withoutTopics, 2, request(1), connection);

@@ -156,7 +156,7 @@ class NodeLocalBrokerTest {
         new FetchHandler(
             new PartitionLookup(log.replicas(), new ImagePublisher()),
             new FetchSettings(1_000, 0, false),
-            FairExecutor.inOrder(Runnable::run),
+            partition -> FairExecutor.inOrder(Runnable::run),
             memory,
             clock,
             new Random(1)));

@@ -4,6 +4,7 @@ import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metrics.MetricsSource;
+import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -12,6 +13,7 @@ import dev.ritsem.broker.server.delivery.ExpiredRecords;
 import dev.ritsem.broker.server.handler.ColdReads;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.ReadingTurns;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.message.FetchRequestData;
 
@@ -33,7 +35,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
 
   private final FetchSessions sessions;
   private final ExpiredRecords expired;
-  private final FairExecutor readers;
+  private final Function<Partition, FairExecutor> readers;
   private final LongRounds rounds;
 
   /**
@@ -44,7 +46,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
   public FetchHandler(
       PartitionLookup partitions,
       FetchSettings settings,
-      FairExecutor readers,
+      Function<Partition, FairExecutor> readers,
       MemoryBudget memory,
       Clock clock,
       RandomGenerator random) {

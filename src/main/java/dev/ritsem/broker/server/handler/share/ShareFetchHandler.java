@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -17,6 +18,7 @@ import dev.ritsem.broker.server.share.ShareSession;
 import dev.ritsem.broker.server.share.ShareSessions;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -46,7 +48,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
       ShareGroupValues values,
       ShareAcknowledgements acknowledgements,
       int responseBytesMax,
-      FairExecutor readers,
+      Function<Partition, FairExecutor> readers,
       Clock clock) {}
 
   public ShareFetchHandler(ShareVersion version, Parts parts) {

@@ -75,7 +75,7 @@ class FetchOperationTest {
       new FetchHandler(
           new PartitionLookup(slowLog.replicas(), new ImagePublisher()),
           new FetchSettings(1_000, 0, false),
-          FairExecutor.inOrder(Runnable::run),
+          partition -> FairExecutor.inOrder(Runnable::run),
           MemoryBudget.unlimited(),
           clock,
           new Random(1));
@@ -215,7 +215,7 @@ class FetchOperationTest {
         new FetchHandler(
             new PartitionLookup(replicas, new ImagePublisher()),
             new FetchSettings(1_000, 1, false),
-            FairExecutor.inOrder(Runnable::run),
+            partition -> FairExecutor.inOrder(Runnable::run),
             MemoryBudget.unlimited(),
             clock,
             new Random(1));
@@ -304,7 +304,7 @@ class FetchOperationTest {
         new FetchHandler(
             new PartitionLookup(replicas, new ImagePublisher()),
             new FetchSettings(maxBytes, 0, false),
-            FairExecutor.inOrder(Runnable::run),
+            any -> FairExecutor.inOrder(Runnable::run),
             MemoryBudget.unlimited(),
             clock,
             new Random(1)),

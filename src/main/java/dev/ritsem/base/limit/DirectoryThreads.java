@@ -1,6 +1,5 @@
-package dev.ritsem.broker.replication.replica;
+package dev.ritsem.base.limit;
 
-import dev.ritsem.base.limit.Limiter;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -9,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of the node's pool that the logs of one log directory may take together, so that a
- * hung disk leaves some to the others. Tasks beyond the limit wait in order, without a thread. Each
- * log has at most one, and the directory's openings and reads have a few. Thread-safe.
+ * The threads of each of the node's pools that the logs of one log directory may take together, so
+ * that a hung disk leaves some to the others. Tasks beyond the limit wait in order, without a
+ * thread. Each log has at most one, and each other kind of work has a few. Thread-safe.
  */
 public final class DirectoryThreads {
   private static final Logger log = LoggerFactory.getLogger(DirectoryThreads.class);
@@ -30,12 +29,20 @@ public final class DirectoryThreads {
   }
 
   /** This directory's share of the pool. */
-  public Executor of(Executor blockingIo) {
+  public Executor of(Executor pool) {
+    return shareOf(pool, threadsMax);
+  }
+
+  /** This directory's share of an executor that runs only a few tasks at a time, at least two. */
+  public Executor allButOneOf(Executor few, int threads) {
+    return shareOf(few, threads - 1);
+  }
+
+  private Executor shareOf(Executor all, int threads) {
     return threadsMax == Integer.MAX_VALUE
-        ? blockingIo
+        ? all
         : shares.computeIfAbsent(
-            blockingIo,
-            pool -> task -> running.runWhenFree(pool, threadsMax, () -> start(task, pool)));
+            all, pool -> task -> running.runWhenFree(pool, threads, () -> start(task, pool)));
   }
 
   private void start(Runnable task, Executor pool) {

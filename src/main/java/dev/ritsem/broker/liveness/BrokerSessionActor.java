@@ -382,7 +382,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
     }
   }
 
-  /** A controller that hears nobody cannot tell by itself whether its own port is at fault. */
+  /** A controller that hears no broker cannot tell by itself whether its own port is at fault. */
   private void reportIfUnanswered(@Nullable Sent last) {
     if (last != null
         && core.isActive()

@@ -27,16 +27,12 @@ import dev.ritsem.node.internal.cluster.ClusterSettings;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /** Administration of brokers, replicas and their disks. */
 public final class ClusterFeature implements Feature {
-  /** How many requests of one kind read the log directories at the same time. */
-  private static final int DESCRIPTIONS_MAX = 2;
-
   private final ResourceFeature resources;
 
   /**
@@ -59,12 +55,13 @@ public final class ClusterFeature implements Feature {
             () -> resources.report(node),
             TierSettings.isEnabled(node.settings()),
             node.clock());
-    Executor reporters = fewThreads(node);
+    FairExecutor reporters = node.blockingIoInTurn();
     node.handlers()
         .calls()
         .addAsync(
             RitsemCalls.DESCRIBE_STORAGE,
-            (empty, caller) -> CompletableFuture.supplyAsync(storage::read, reporters));
+            (empty, caller) ->
+                CompletableFuture.supplyAsync(storage::read, reporters.of(caller.account())));
     BrokerId standalone =
         ClusterSettings.clustered(node.settings(), node.nodeId()) ? null : node.nodeId();
     ChangeVotersHandler voters = new ChangeVotersHandler(node.controller(), node.images());
@@ -102,12 +99,7 @@ public final class ClusterFeature implements Feature {
                 partition -> openLog(node.replicas(), partition),
                 node.replicas()::withoutFiles,
                 node.images(),
-                fewThreads(node)));
-  }
-
-  /** For requests that look at all log directories: each of them gets stuck if one disk hangs. */
-  private static Executor fewThreads(NodeContext node) {
-    return FairExecutor.inOrder(node.blockingIo(), DESCRIPTIONS_MAX).of(node.nodeId());
+                node.blockingIoInTurn()));
   }
 
   @Override

@@ -144,6 +144,14 @@ public record NodeContext(
   }
 
   /**
+   * For one kind of administrative request that may block, as on a hung disk or a name server. It
+   * gets two threads of {@link #blockingIo}, so that flushes do not wait behind a flood of it.
+   */
+  FairExecutor blockingIoInTurn() {
+    return FairExecutor.inOrder(blockingIo(), 2);
+  }
+
+  /**
    * Runs reads that clients cause, in any log directory. Its queue is in order, so each kind of
    * read must limit how many tasks it has there.
    */

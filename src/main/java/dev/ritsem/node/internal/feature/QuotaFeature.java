@@ -46,7 +46,7 @@ public final class QuotaFeature implements Feature {
         .add(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(node.images()))
         .add(
             ApiKeys.ALTER_CLIENT_QUOTAS,
-            new AlterClientQuotasHandler(node.controller(), node.blockingIo()));
+            new AlterClientQuotasHandler(node.controller(), node.blockingIoInTurn()));
     node.handlers()
         .calls()
         .add(

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
@@ -43,15 +43,14 @@ public final class AlterClientQuotasHandler
   private static final double FRACTION_MIN = 1e-6;
 
   private final Controller controller;
-
-  private final Executor blockingIo;
+  private final FairExecutor threads;
 
   /**
-   * @param blockingIo where host names are looked up
+   * @param threads where host names are looked up
    */
-  public AlterClientQuotasHandler(Controller controller, Executor blockingIo) {
+  public AlterClientQuotasHandler(Controller controller, FairExecutor threads) {
     this.controller = controller;
-    this.blockingIo = blockingIo;
+    this.threads = threads;
   }
 
   @Override
@@ -64,7 +63,8 @@ public final class AlterClientQuotasHandler
     }
     List<ClientQuotaAlteration> alterations = decoded.entries();
     ResponseSender.sendLazilyWhenDone(
-        CompletableFuture.supplyAsync(() -> check(alterations), blockingIo)
+        CompletableFuture.supplyAsync(
+                () -> check(alterations), threads.of(context.access().account()))
             .thenCompose(
                 checked ->
                     apply(

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.topic;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.directory.LogDirectoryUsage;
 import dev.ritsem.broker.log.directory.LogDirectoryUsage.OfPartition;
 import dev.ritsem.broker.log.disk.Disk;
@@ -23,7 +24,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -53,7 +53,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
   private final Function<TopicPartition, @Nullable LogView> openLog;
   private final Function<Path, Collection<TopicPartition>> withoutFiles;
   private final ImagePublisher images;
-  private final Executor blockingIo;
+  private final FairExecutor threads;
 
   /**
    * @param isOffline whether a directory has failed; it may be readable all the same
@@ -69,16 +69,15 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
       Function<TopicPartition, @Nullable LogView> openLog,
       Function<Path, Collection<TopicPartition>> withoutFiles,
       ImagePublisher images,
-      Executor blockingIo) {
+      FairExecutor threads) {
     this.disk = disk;
     this.directories = List.copyOf(directories);
     this.isOffline = isOffline;
     this.isCordoned = isCordoned;
     this.openLog = openLog;
     this.withoutFiles = withoutFiles;
-
     this.images = images;
-    this.blockingIo = blockingIo;
+    this.threads = threads;
   }
 
   @Override
@@ -87,7 +86,8 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     Predicate<TopicPartition> wanted = wanted(request);
     ResponseSender.sendWhenDone(
         CompletableFuture.supplyAsync(
-            () -> directories.stream().map(path -> describe(path, wanted)).toList(), blockingIo),
+            () -> directories.stream().map(path -> describe(path, wanted)).toList(),
+            threads.of(context.access().account())),
         results -> new DescribeLogDirsResponseData().setResults(results),
         refusal -> new DescribeLogDirsResponseData().setErrorCode(refusal.code()),
         reply);

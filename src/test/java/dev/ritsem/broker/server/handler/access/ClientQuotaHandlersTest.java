@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.testing.CollidingNames;
@@ -144,7 +145,7 @@ class ClientQuotaHandlersTest {
   private List<String> alter(AlterClientQuotasRequestData request) {
     AlterClientQuotasResponseData response =
         HandlerCalls.call(
-            new AlterClientQuotasHandler(controller, Runnable::run),
+            new AlterClientQuotasHandler(controller, FairExecutor.inOrder(Runnable::run)),
             1,
             request,
             AlterClientQuotasResponseData.class);

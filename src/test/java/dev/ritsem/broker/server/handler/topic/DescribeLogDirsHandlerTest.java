@@ -7,6 +7,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.config.LogConfig;
@@ -15,13 +16,18 @@ import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
@@ -144,23 +150,43 @@ class DescribeLogDirsHandlerTest {
         .containsExactly(false, true);
   }
 
+  @Test
+  void usersTakeTurns() {
+    Queue<Runnable> pool = new ArrayDeque<>();
+    DescribeLogDirsHandler handler = handler(pool::add, directory);
+    var responses =
+        Stream.of("eve", "eve", "eve", "eve", "ada")
+            .map(ClosableConnection::of)
+            .map(
+                user ->
+                    HandlerCalls.start(handler, 4, new DescribeLogDirsRequestData(), user).sent())
+            .toList();
+
+    pool.remove().run();
+    pool.remove().run();
+
+    assertThat(responses).map(Future::isDone).containsExactly(true, false, false, false, true);
+  }
+
   private DescribeLogDirsResponseData describe(
       short version, @Nullable DescribableLogDirTopicCollection wanted, Path... directories) {
-    DescribeLogDirsHandler handler =
-        new DescribeLogDirsHandler(
-            NioDisk.INSTANCE,
-            List.of(directories),
-            path -> path.endsWith("offline"),
-            path -> path.endsWith("cordoned"),
-            open::get,
-            path -> unused,
-            controller.publisher(),
-            Runnable::run);
     return HandlerCalls.call(
-        handler,
+        handler(Runnable::run, directories),
         version,
         new DescribeLogDirsRequestData().setTopics(wanted),
         DescribeLogDirsResponseData.class);
+  }
+
+  private DescribeLogDirsHandler handler(Executor threads, Path... directories) {
+    return new DescribeLogDirsHandler(
+        NioDisk.INSTANCE,
+        List.of(directories),
+        path -> path.endsWith("offline"),
+        path -> path.endsWith("cordoned"),
+        open::get,
+        path -> unused,
+        controller.publisher(),
+        FairExecutor.inOrder(threads, 1));
   }
 
   private void segments(String partition, int... sizes) throws IOException {

@@ -20,6 +20,9 @@ public final class PeakMemory implements AutoCloseable {
   /** The schemas that an operation may always keep, so that others cannot shut out simple ones. */
   static final int SMALL_SCHEMAS_BYTES_MAX = 256 << 10;
 
+  /** The same for their texts, which parsing makes many times as large. */
+  private static final int SMALL_TEXTS_BYTES_MAX = 64 << 10;
+
   /** The kinds of buffers. An operation has one of each at a time. */
   public enum Buffer {
     /** Batches as they are stored. */
@@ -135,11 +138,20 @@ public final class PeakMemory implements AutoCloseable {
   }
 
   /**
-   * The same for a schema or its text, if a user has only a few such operations: a small one is
-   * charged, but never refused.
+   * The same for a parsed schema, if a user has only a few such operations: a small one is charged,
+   * but never refused.
    */
   public void holdSchemaWhileWaiting(long bytes) {
-    if (bytes > SMALL_SCHEMAS_BYTES_MAX) {
+    holdSchema(bytes, SMALL_SCHEMAS_BYTES_MAX);
+  }
+
+  /** The same for the texts of a schema, and the registry's replies that contain them. */
+  public void holdSchemaTextWhileWaiting(long bytes) {
+    holdSchema(bytes, SMALL_TEXTS_BYTES_MAX);
+  }
+
+  private void holdSchema(long bytes, int smallBytesMax) {
+    if (bytes > smallBytesMax) {
       holdWhileWaiting(Buffer.SCHEMA, bytes);
     } else if (budget != null && claim == null) {
       claim = budget.pin(account, bytes);

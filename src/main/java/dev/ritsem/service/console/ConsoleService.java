@@ -2,6 +2,7 @@ package dev.ritsem.service.console;
 
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.internal.browse.RecordBrowser;
@@ -83,6 +84,7 @@ public final class ConsoleService implements Service {
                     IdleThreads.of("ritsem-console-actions", THREADS),
                     THREADS,
                     node.clock()::nanoTime),
+                AttemptThreads.start("ritsem-console-schemas", node.clock()),
                 IdleThreads.of("ritsem-console-connect", THREADS, ACTIONS_WAITING_MAX, 0),
                 () -> ofActions.state().thenCompose(ofActions::connectors),
                 () -> WorkerEndpoints.clients(node.settings()))));

@@ -71,7 +71,7 @@ final class ReferenceWalk {
    * Reads the references of a schema.
    *
    * @param threads parse the responses
-   * @param memory is charged until the caller closes it
+   * @param memory is charged with the texts, also those of the result, until the caller closes it
    * @return fails with the {@link IOException} of a {@link SchemaLookup.Response}, with {@link
    *     PeakMemory.NoMemoryNow}, or with an {@link IllegalArgumentException} if the schema exceeds
    *     a limit
@@ -101,10 +101,7 @@ final class ReferenceWalk {
     }
     keptBytes += (long) Character.BYTES * text.length();
     open.push(new Level(name, text, linksOf(schema).iterator()));
-    // Without references, nothing is requested, and the caller has had the text anyway.
-    if (!shared.isEmpty()) {
-      memory.holdWhileWaiting(PeakMemory.Buffer.SCHEMA, keptBytes);
-    }
+    memory.holdSchemaTextWhileWaiting(keptBytes);
     return next();
   }
 
@@ -131,9 +128,12 @@ final class ReferenceWalk {
       throw new IllegalArgumentException(
           "it references more than %s schemas".formatted(SchemaType.REFERENCES_MAX));
     }
-    return registry
-        .request(link.subject(), link.version())
-        .thenComposeAsync(response -> enter(link.name(), response.jsonOrFail()), threads);
+    return SchemaLookup.Response.parse(
+        registry.request(link.subject(), link.version()),
+        threads,
+        memory,
+        keptBytes,
+        schema -> enter(link.name(), schema));
   }
 
   private List<Link> linksOf(JsonNode schema) {

@@ -174,7 +174,7 @@ public final class RegistryClient {
   private CompletionStage<SchemaLookup.Response> versionNow(String subject, int version) {
     try {
       JsonNode found = version(subject, version);
-      return CompletableFuture.completedFuture(() -> found);
+      return CompletableFuture.completedFuture(new SchemaLookup.Response(0, () -> found));
     } catch (IOException | InterruptedException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -202,16 +202,19 @@ public final class RegistryClient {
         .handle(
             (response, failure) -> {
               if (failure == null && response.statusCode() == OK) {
-                return CompletableFuture.<SchemaLookup.Response>completedFuture(
-                    () -> JSON.readTree(response.body()));
+                byte[] body = response.body();
+                return CompletableFuture.completedFuture(
+                    new SchemaLookup.Response(body.length, () -> JSON.readTree(body)));
               }
               IOException error =
                   failure == null ? error(response) : noResponse(url, CompletionCause.of(failure));
               return isFinal(error) || index == urls.size() - 1
-                  ? CompletableFuture.<SchemaLookup.Response>completedFuture(
-                      () -> {
-                        throw error;
-                      })
+                  ? CompletableFuture.completedFuture(
+                      new SchemaLookup.Response(
+                          failure == null ? response.body().length : 0,
+                          () -> {
+                            throw error;
+                          }))
                   : get(path, index + 1);
             })
         .thenCompose(response -> response);

@@ -10,27 +10,64 @@ import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Looks schemas up in a registry, in the form of Confluent's API. Does not block: a user can make
  * the registry slow for its own calls, and must not occupy a shared thread with them.
  */
 interface SchemaLookup {
-  /** The outcome of a call. It arrives on an event loop, and is parsed on another thread. */
-  @FunctionalInterface
-  interface Response {
-    /**
-     * Parses the body.
-     *
-     * @throws FileNotFoundException if the registry does not have the schema
-     * @throws IOException if no registry responds
-     */
-    JsonNode json() throws IOException;
+  /**
+   * The outcome of a call. It arrives on an event loop, and is parsed on another thread. Only
+   * {@link #parse} reads it, so it never waits for that thread uncharged.
+   */
+  final class Response {
+    /** Parses the body. */
+    @FunctionalInterface
+    interface Body {
+      /**
+       * @throws FileNotFoundException if the registry does not have the schema
+       * @throws IOException if no registry responds
+       */
+      JsonNode json() throws IOException;
+    }
 
-    /** The same within a stage, which then fails with the {@link IOException}. */
-    default JsonNode jsonOrFail() {
+    private final long bytes;
+    private final Body body;
+
+    /**
+     * @param bytes that the body keeps until it is parsed
+     */
+    Response(long bytes, Body body) {
+      this.bytes = bytes;
+      this.body = body;
+    }
+
+    /**
+     * Charges a response when it arrives, and parses it on other threads.
+     *
+     * @param keptBytes of the texts that the caller holds meanwhile
+     * @return fails with the {@link IOException} of the body, or with {@link
+     *     PeakMemory.NoMemoryNow}
+     */
+    static <T> CompletionStage<T> parse(
+        CompletionStage<Response> awaited,
+        Executor threads,
+        PeakMemory memory,
+        long keptBytes,
+        Function<JsonNode, CompletionStage<T>> next) {
+      return awaited
+          .thenApply(
+              response -> {
+                memory.holdSchemaTextWhileWaiting(keptBytes + response.bytes);
+                return response;
+              })
+          .thenComposeAsync(response -> next.apply(response.json()), threads);
+    }
+
+    private JsonNode json() {
       try {
-        return json();
+        return body.json();
       } catch (IOException e) {
         throw new CompletionException(e);
       }
@@ -57,12 +94,13 @@ interface SchemaLookup {
    * @return fails like {@link ReferenceWalk#from} and {@link SchemaTexts#parse}
    */
   default CompletionStage<Parsed> read(int id, Executor threads, PeakMemory memory) {
-    return requestId(id)
-        .thenComposeAsync(
-            response ->
-                ReferenceWalk.from(
-                    forDecoding(response.jsonOrFail()), this::requestVersion, threads, memory),
-            threads)
+    return Response.parse(
+            requestId(id),
+            threads,
+            memory,
+            0,
+            schema ->
+                ReferenceWalk.from(forDecoding(schema), this::requestVersion, threads, memory))
         .thenApplyAsync(texts -> texts.parse(memory), threads);
   }
 

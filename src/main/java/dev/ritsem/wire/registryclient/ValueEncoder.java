@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.AttemptExecutor;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.limit.TaskAttempt;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.schema.LimitedJson;
 import dev.ritsem.wire.schema.ParsedSchema;
@@ -39,6 +41,12 @@ import org.apache.kafka.common.errors.NetworkException;
  * @param id of the schema in the registry
  */
 public record ValueEncoder(int id, ParsedSchema schema) {
+  /**
+   * What encoding can take for a byte of JSON: the copies of a long string with a character beyond
+   * Latin-1, or an error of Protobuf's parser that quotes the whole value.
+   */
+  public static final long ENCODING_BYTES_PER_BYTE = 16;
+
   private static final int NOT_FOUND = 404;
   private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
   private static final JsonMapper JSON =
@@ -58,11 +66,12 @@ public record ValueEncoder(int id, ParsedSchema schema) {
    *
    * @param threads parse the schema and use it
    * @param memory is charged while the schema is read, parsed and used
+   * @param use may be abandoned and run again, so it must have no effects
    */
   public static <T> CompletionStage<Optional<T>> ofValues(
       String topic,
       RemoteRegistry registry,
-      Executor threads,
+      AttemptExecutor threads,
       PeakMemory memory,
       Function<ValueEncoder, T> use) {
     return registry
@@ -72,7 +81,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
             Map.of(),
             NullNode.instance)
         .thenCompose(latest -> fetch(latest, registry, threads, memory))
-        .thenApplyAsync(parsing -> Optional.of(use.apply(parsing.get())), threads)
+        .thenCompose(parsing -> threads.attempt(() -> Optional.of(use.apply(parsing.get()))))
         .whenComplete((found, failure) -> memory.close())
         .handle(
             (found, failure) ->
@@ -105,7 +114,6 @@ public record ValueEncoder(int id, ParsedSchema schema) {
               if (failure != null) {
                 throw notFetched(CompletionCause.of(failure));
               }
-              memory.holdSchemaWhileWaiting((long) Character.BYTES * texts.text().length());
               return () -> new ValueEncoder(id, parse(texts, memory));
             });
   }
@@ -154,6 +162,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
   }
 
   private ByteBuffer encode(String json, BooleanSupplier isTimeUp) {
+    TaskAttempt.leaveQuickThreadsFor(ENCODING_BYTES_PER_BYTE * json.length());
     try {
       ByteBuffer value = schema.readJson(JSON.readTree(json), isTimeUp);
       return ByteBuffer.wrap(SchemaPrefix.prepend(id, value));

@@ -2,6 +2,7 @@ package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.ritsem.base.limit.TaskAttempt;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -43,6 +44,8 @@ final class AvroInput {
   /** The types and fields that are tried. Each part can be tried against a whole schema. */
   private static final int CHECKS_MAX = 10 * PARTS_MAX;
 
+  private static final int CHECKS_PER_CHECKPOINT = 1_000;
+
   /** The deepest nesting of records. The default of a field can contain its record, without end. */
   private static final int DEPTH_MAX = 200;
 
@@ -77,6 +80,7 @@ final class AvroInput {
           String.format(
               Locale.ROOT, "the value exceeds %,d elements or %,d bytes", PARTS_MAX, BYTES_MAX));
     }
+    TaskAttempt.leaveQuickThreadsFor(out.size() + fixedBytes);
     boolean isExplainedLater = schema.getType() == Schema.Type.RECORD && value.isObject();
     if (!isExplainedLater && !fits(schema, value)) {
       throw new IOException(
@@ -147,6 +151,9 @@ final class AvroInput {
               Locale.ROOT,
               "finding the types of the value takes more than %,d checks",
               CHECKS_MAX));
+    }
+    if (checks % CHECKS_PER_CHECKPOINT == 0) {
+      TaskAttempt.checkpoint();
     }
   }
 

@@ -18,6 +18,7 @@ import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.ConsoleRoutes;
 import dev.ritsem.service.console.FaultyCluster;
 import dev.ritsem.service.console.action.ConsoleActions;
+import dev.ritsem.testing.ManualAttempts;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.registryclient.RegistryReply;
@@ -77,7 +78,8 @@ class ConsoleLoadTest {
   private final FaultyCluster cluster = new FaultyCluster();
   private final ManualClock clock = new ManualClock(0);
   private final List<ApiMessage> requests = new CopyOnWriteArrayList<>();
-  private final List<Runnable> schemaTasks = new CopyOnWriteArrayList<>();
+  private final List<Runnable> resendTasks = new CopyOnWriteArrayList<>();
+  private final ManualAttempts attempts = new ManualAttempts();
   private final CompletableFuture<ApiMessage> response = new CompletableFuture<>();
   private Executor workers = Runnable::run;
   private BrokerClient brokersOfUsers = REGISTRY;
@@ -132,10 +134,31 @@ class ConsoleLoadTest {
     HttpRoutes routes = actions();
     var unused = call(routes, "ada", "GET", "/api/topics/a/schema", Map.of());
     unused = call(routes, "ada", "GET", "/api/topics/b/schema", Map.of());
-    assertThat(schemaTasks).hasSize(1);
+    assertThat(attempts.quick).hasSize(1);
 
     unused = call(routes, "bob", "GET", "/api/topics/c/schema", Map.of());
-    assertThat(schemaTasks).hasSize(2);
+    assertThat(attempts.quick).hasSize(2);
+  }
+
+  @Test
+  void largeSchemasOfOtherUsersDoNotDelayASmallOne() {
+    HttpRoutes routes = actions();
+    RegistryReply large = RegistryReply.json(Map.of("schema", "\"int\"" + " ".repeat(500_000)));
+    brokersOfUsers =
+        (broker, api, request, version) -> CompletableFuture.completedFuture(large.toEnvelope());
+    var others =
+        List.of(
+            call(routes, "eve", "GET", "/api/topics/a/schema", Map.of()),
+            call(routes, "bob", "GET", "/api/topics/a/schema", Map.of()));
+    brokersOfUsers = REGISTRY;
+
+    var small = call(routes, "ada", "GET", "/api/topics/b/schema", Map.of());
+    attempts.runQuick();
+
+    assertThat(small).isCompleted();
+    assertThat(others).noneMatch(CompletableFuture::isDone);
+    attempts.runAll();
+    assertThat(others).allSatisfy(one -> assertThat(one).isCompleted());
   }
 
   @Test
@@ -146,8 +169,8 @@ class ConsoleLoadTest {
     var reply = call(actions(), "ada", "POST", "/api/topics/orders/resend", Map.of(), body);
 
     assertThat(reply).isNotDone();
-    assertThat(schemaTasks).hasSize(1);
-    schemaTasks.get(0).run();
+    assertThat(resendTasks).hasSize(1);
+    resendTasks.get(0).run();
     assertThat(reply)
         .failsWithin(Duration.ZERO)
         .withThrowableOfType(ExecutionException.class)
@@ -375,7 +398,8 @@ class ConsoleLoadTest {
         ConsoleActions.of(
             new ConsoleActions.Parts(
                 node,
-                new UserThreads(schemaTasks::add, 2, () -> 0),
+                new UserThreads(resendTasks::add, 2, () -> 0),
+                attempts.threads,
                 Runnable::run,
                 CompletableFuture::new,
                 List::of)));

@@ -32,7 +32,7 @@ class SchemaLookupTest {
 
     @Override
     public CompletionStage<Response> requestVersion(String subject, int version) {
-      return CompletableFuture.completedFuture(() -> version(subject, version));
+      return CompletableFuture.completedFuture(new Response(0, () -> version(subject, version)));
     }
 
     private JsonNode version(String subject, int version) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.testing.ManualAttempts;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.schema.SchemaType;
 import java.util.List;
@@ -35,5 +36,34 @@ class ValueEncoderTest {
     assertThatThrownBy(() -> encoder.encode(value, racing))
         .isInstanceOf(InvalidRequestException.class)
         .hasMessageContaining("took too long");
+  }
+
+  @Test
+  void anAvroValueWithManyPartsLeavesTheQuickThreads() throws Exception {
+    assertLeavesQuickThreads(
+        "{\"type\":\"array\",\"items\":\"int\"}", "[" + "0,".repeat(60_000) + "0]");
+  }
+
+  @Test
+  void anAvroValueThatDefaultsMakeLargeLeavesTheQuickThreads() throws Exception {
+    String schema =
+        """
+        {"type":"array","items":{"type":"record","name":"R","fields":[
+          {"name":"s","type":"string","default":"%s"}]}}"""
+            .formatted("x".repeat(100_000));
+
+    assertLeavesQuickThreads(schema, "[" + "{},".repeat(30) + "{}]");
+  }
+
+  private static void assertLeavesQuickThreads(String schema, String json) throws Exception {
+    ValueEncoder encoder = new ValueEncoder(1, SchemaType.AVRO.parse(schema, List.of()));
+    ManualAttempts attempts = new ManualAttempts();
+
+    var encoded = attempts.threads.of("ada").attempt(() -> encoder.encode(json));
+    attempts.runQuick();
+
+    assertThat(encoded).isNotDone();
+    attempts.runAll();
+    assertThat(encoded).isCompleted();
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -51,7 +52,8 @@ public final class ConsoleActions {
   /**
    * What the actions need of their node.
    *
-   * @param threads wait for schemas, encode values with them, and decompress records to resend
+   * @param threads decompress records to resend
+   * @param schemaThreads parse schemas, and encode values with them
    * @param connectThreads wait for Kafka Connect workers, so that a hung worker delays no other
    *     action
    * @param connectors reads what runs in Kafka Connect
@@ -60,6 +62,7 @@ public final class ConsoleActions {
   public record Parts(
       ServiceContext node,
       UserThreads threads,
+      AttemptThreads schemaThreads,
       Executor connectThreads,
       Supplier<CompletionStage<Connectors>> connectors,
       Supplier<List<ConnectRest>> connectWorkers) {}

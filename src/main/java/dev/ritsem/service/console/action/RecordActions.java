@@ -37,6 +37,9 @@ final class RecordActions {
   /** The default limit of a topic, with room for JSON. */
   private static final int BODY_BYTES_MAX = 2 << 20;
 
+  /** The objects of a header. */
+  private static final int HEADER_BYTES = 150;
+
   /** As many as the console shows. */
   private static final int RESENT_MAX = 1_000;
 
@@ -79,16 +82,22 @@ final class RecordActions {
     JsonNode value = body.json().path("value");
     // The tree can be many times as large as the body, so no later stage may refer to it.
     Integer partition = body.number("partition").orElse(null);
-    return value(value, topic, body.json().path("schema").asBoolean(), cluster)
+    boolean withSchema = body.json().path("schema").asBoolean();
+    UserMemory memory = new UserMemory(cluster.parts().node().memory());
+    long waitingBytes =
+        new Content(key, null, headers).bytesWhileWritten()
+            + (long) HEADER_BYTES * headers.size()
+            + (long) Character.BYTES * value.asText().length();
+    return memory
+        .during(call.owner(), waitingBytes, () -> value(value, topic, withSchema, cluster))
         .thenApply(bytes -> new Content(key, bytes, headers))
         .thenCompose(
             // The defaults of a schema can make a value far larger than the body.
             content ->
-                new UserMemory(cluster.parts().node().memory())
-                    .during(
-                        call.owner(),
-                        content.bytesWhileWritten(),
-                        () -> cluster.writer().write(topic, partition, content)))
+                memory.during(
+                    call.owner(),
+                    content.bytesWhileWritten(),
+                    () -> cluster.writer().write(topic, partition, content)))
         .thenApply(
             place ->
                 Outcome.recorded(

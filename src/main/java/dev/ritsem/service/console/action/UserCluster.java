@@ -56,7 +56,7 @@ record UserCluster(RequestAccess user, Parts parts) {
     return ValueEncoder.ofValues(
         topic,
         registry(),
-        parts.threads().of(user.account()),
+        parts.schemaThreads().of(user.account()),
         parts.node().memory().newPeakMemory(user.account()),
         use);
   }

@@ -34,6 +34,9 @@ public record EncodedRecord(
   /** The size of a result without the names of its topic and subjects. */
   private static final int RESULT_BYTES = 300;
 
+  /** An object with its array. {@link RecordToWrite#objectBytes} leaves room for the others. */
+  private static final int PART_BYTES = 100;
+
   /** A registered schema. */
   public record Version(SchemaType type, String subject, int version, int id) {}
 
@@ -68,6 +71,34 @@ public record EncodedRecord(
   /** About the size of its line in a response of REST Proxy v3, without a reason. */
   public int resultBytes(String topic) {
     return RESULT_BYTES + topic.length() + subjectBytes(keySchema) + subjectBytes(valueSchema);
+  }
+
+  /**
+   * About the heap that it takes beside the record that was sent.
+   *
+   * @param previous may share its schemas, or the reason why they cannot be used
+   */
+  long bytesAfter(@Nullable EncodedRecord previous) {
+    long bytes = PART_BYTES + (fault == null ? record.bytes() : 0);
+    if (fault != null && (previous == null || !fault.equals(previous.fault))) {
+      bytes += heapBytes(String.valueOf(fault.getMessage()));
+    }
+    if (keySchema != null && (previous == null || !isSame(keySchema, previous.keySchema))) {
+      bytes += heapBytes(keySchema.subject());
+    }
+    if (valueSchema != null && (previous == null || !isSame(valueSchema, previous.valueSchema))) {
+      bytes += heapBytes(valueSchema.subject());
+    }
+    return bytes;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an equal copy takes memory of its own
+  private static boolean isSame(Version one, @Nullable Version other) {
+    return one == other;
+  }
+
+  private static long heapBytes(String text) {
+    return PART_BYTES + (long) Character.BYTES * text.length();
   }
 
   private static int subjectBytes(@Nullable Version schema) {

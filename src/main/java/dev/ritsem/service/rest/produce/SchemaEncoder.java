@@ -10,6 +10,7 @@ import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.TaskAttempt;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.service.rest.format.RecordToWrite;
 import dev.ritsem.service.rest.format.SchemaChoice;
@@ -56,12 +57,6 @@ public final class SchemaEncoder {
    */
   private static final int JSON_BYTES_MAX = 4_000_000;
 
-  /**
-   * What encoding can take for a byte of JSON: the copies of a long string with a character beyond
-   * Latin-1, or an error of Protobuf's parser that quotes the whole value.
-   */
-  private static final long ENCODING_BYTES_PER_BYTE = 16;
-
   /** Other values than Protobuf's are never refused for lack of memory up to this size. */
   private static final int ORDINARY_JSON_BYTES_MAX = 1 << 20;
 
@@ -70,6 +65,9 @@ public final class SchemaEncoder {
 
   /** Each record can have a fault of its own, and the registry lists all incompatibilities. */
   private static final int FAULT_CHARACTERS_MAX = 1_000;
+
+  /** The charge for results grows in such steps, which spares the budget's lock. */
+  private static final int RESULTS_STEP_BYTES = 16 << 10;
 
   private static final int TOO_LONG = 413;
   private static final int UNPROCESSABLE = 422;
@@ -123,7 +121,8 @@ public final class SchemaEncoder {
    * Encodes the keys and values that have a schema.
    *
    * @param owner whose turns it takes
-   * @return fails with an {@link HttpException} if it takes too long
+   * @return fails with an {@link HttpException} if it takes too long, or too much memory. The
+   *     caller must charge the results before it waits with them
    */
   public CompletionStage<List<EncodedRecord>> encode(
       RequestAccess user, Object owner, String topic, List<TypedRecord> records) {
@@ -145,6 +144,7 @@ public final class SchemaEncoder {
             (encoded, failure) -> {
               encoding.keyMemory.close();
               encoding.valueMemory.close();
+              encoding.doneMemory.close();
               requests.release(owner, 1);
             });
   }
@@ -159,11 +159,13 @@ public final class SchemaEncoder {
     private final PeakMemory keyMemory;
     private final PeakMemory valueMemory;
     private final PeakMemory jsonMemory;
+    private final PeakMemory doneMemory;
     private final List<EncodedRecord> done = new ArrayList<>();
     private Lookup key = Lookup.NONE;
     private Lookup value = Lookup.NONE;
     private long workedNanos;
     private long encodedBytes;
+    private long doneBytes;
 
     Encoding(List<TypedRecord> given, SchemaFinder finder, String account) {
       this.given = given;
@@ -171,6 +173,7 @@ public final class SchemaEncoder {
       this.keyMemory = budget.newPeakMemory(account);
       this.valueMemory = budget.newPeakMemory(account);
       this.jsonMemory = budget.newPeakMemory(account);
+      this.doneMemory = PeakMemory.ofWaiting(budget.transients(), account);
     }
 
     CompletionStage<List<EncodedRecord>> next() {
@@ -268,11 +271,25 @@ public final class SchemaEncoder {
                   "The encoded keys and values exceed %,d bytes in total: send fewer records per request",
                   ENCODED_BYTES_MAX));
         }
-        done.add(encoded);
+        keep(encoded);
         nanos = clock.nanoTime() - begun;
       }
       workedNanos += nanos;
       return done.size();
+    }
+
+    /** Charges a result at once, because the attempt can end within any later record. */
+    private void keep(EncodedRecord encoded) {
+      doneBytes += encoded.bytesAfter(done.isEmpty() ? null : done.get(done.size() - 1));
+      done.add(encoded);
+      if (done.size() < given.size()) {
+        try {
+          long steps = doneBytes / RESULTS_STEP_BYTES + 1;
+          doneMemory.hold(PeakMemory.Buffer.RECORDS, steps * RESULTS_STEP_BYTES);
+        } catch (PeakMemory.NoMemoryNow e) {
+          throw UserMemory.refusal();
+        }
+      }
     }
   }
 
@@ -315,10 +332,11 @@ public final class SchemaEncoder {
               "a value with a schema must not exceed %,d bytes as JSON",
               JSON_BYTES_MAX));
     }
-    TaskAttempt.leaveQuickThreadsFor(ENCODING_BYTES_PER_BYTE * json.remaining());
+    TaskAttempt.leaveQuickThreadsFor(ValueEncoder.ENCODING_BYTES_PER_BYTE * json.remaining());
     try (memory) {
       if (schema.type() == SchemaType.PROTOBUF || json.remaining() > ORDINARY_JSON_BYTES_MAX) {
-        memory.hold(PeakMemory.Buffer.SHOWN, ENCODING_BYTES_PER_BYTE * json.remaining());
+        memory.hold(
+            PeakMemory.Buffer.SHOWN, ValueEncoder.ENCODING_BYTES_PER_BYTE * json.remaining());
       }
       byte[] value =
           schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString(), isTimeUp);

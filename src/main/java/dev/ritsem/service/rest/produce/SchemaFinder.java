@@ -122,7 +122,7 @@ record SchemaFinder(RemoteRegistry registry, String topic, AttemptExecutor threa
   }
 
   private CompletionStage<List<String>> names(SchemaType type, String text, PeakMemory memory) {
-    memory.holdSchemaWhileWaiting((long) Character.BYTES * text.length());
+    memory.holdSchemaTextWhileWaiting((long) Character.BYTES * text.length());
     return threads.attempt(() -> RecordNames.of(type, text));
   }
 

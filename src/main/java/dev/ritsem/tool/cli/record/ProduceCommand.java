@@ -5,7 +5,9 @@ import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.ProducerMessage;
 import dev.ritsem.client.ProducerSettings;
@@ -31,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -191,7 +192,7 @@ public final class ProduceCommand extends ActionCommand {
       return ValueEncoder.ofValues(
               topic,
               session.registry(),
-              ForkJoinPool.commonPool(),
+              AttemptThreads.start("ritsem-schemas", SystemClock.INSTANCE).of(topic),
               PeakMemory.uncharged(),
               encoder -> encoder)
           .toCompletableFuture()

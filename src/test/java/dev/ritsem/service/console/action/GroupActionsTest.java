@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Backoff;
@@ -75,6 +76,7 @@ class GroupActionsTest {
         new ConsoleActions.Parts(
             node,
             UserThreads.allButOne(Runnable::run, 2, () -> 0),
+            new AttemptThreads(Runnable::run, Runnable::run, new ManualClock(0)),
             Runnable::run,
             CompletableFuture::new,
             List::of);

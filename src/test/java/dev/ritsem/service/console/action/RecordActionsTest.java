@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.SystemClock;
@@ -14,6 +15,7 @@ import dev.ritsem.broker.http.LimitedCalls;
 import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.FaultyCluster;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.lang.reflect.Proxy;
@@ -68,6 +70,8 @@ class RecordActionsTest {
       strings = {
         "{\"value\":\"%s\"}",
         "{\"key\":\"%s\"}",
+        "{\"schema\":true,\"value\":\"%s\"}",
+        "{\"schema\":true,\"value\":\"1\",\"key\":\"%s\"}",
         "{\"headers\":[{\"name\":\"h\",\"value\":\"%s\"}]}"
       })
   void aRecordIsChargedUntilItIsWritten(String body) {
@@ -204,6 +208,7 @@ class RecordActionsTest {
         new ConsoleActions.Parts(
             node,
             UserThreads.allButOne(Runnable::run, 2, () -> 0),
+            new AttemptThreads(Runnable::run, Runnable::run, new ManualClock(0)),
             Runnable::run,
             CompletableFuture::new,
             List::of);

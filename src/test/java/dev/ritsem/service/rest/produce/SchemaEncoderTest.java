@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
@@ -184,6 +185,84 @@ class SchemaEncoderTest {
     assertThat(encoded.getNow(List.of()).get(0).fault())
         .isInstanceOfSatisfying(
             HttpException.class, fault -> assertThat(fault.status()).isEqualTo(503));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"VALUES,800000", "FAULTS,100000"})
+  void resultsAreChargedWhileALaterRecordWaits(Results results, int bytesMin) {
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    ManualAttempts attempts = new ManualAttempts();
+
+    var encoded = encodeBeforeALargeValue(results.json, 1_000, budget, attempts);
+
+    assertThat(encoded).isNotDone();
+    assertThat(budget.transients().used()).isGreaterThan(bytesMin);
+    attempts.runAll();
+    assertThat(encoded.getNow(List.of())).hasSize(1_001);
+    assertThat(budget.transients().used()).isZero();
+  }
+
+  @Test
+  void onlyAFewResultsWaitWithoutRoomInTheBudget() {
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    long others = budget.transients().pin(account("ada"), budget.limit()).amount();
+    ManualAttempts attempts = new ManualAttempts();
+
+    var many = encodeBeforeALargeValue(Results.VALUES.json, 1_000, budget, attempts);
+    var few = encodeBeforeALargeValue(Results.VALUES.json, 10, budget, attempts);
+
+    assertThatThrownBy(() -> many.getNow(List.of()))
+        .cause()
+        .isInstanceOfSatisfying(
+            HttpException.class, fault -> assertThat(fault.status()).isEqualTo(429));
+    attempts.runAll();
+    assertThat(few).isCompleted();
+    assertThat(budget.transients().used()).isEqualTo(others);
+  }
+
+  enum Results {
+    VALUES("[" + "0,".repeat(100) + "0]"),
+    FAULTS("true");
+
+    private final String json;
+
+    Results(String json) {
+      this.json = json;
+    }
+  }
+
+  /** Returns when the last value waits for a slow thread. */
+  private static CompletableFuture<List<EncodedRecord>> encodeBeforeALargeValue(
+      String json, int count, MemoryBudget budget, ManualAttempts attempts) {
+    RegistryReply doubles =
+        RegistryReply.json(
+            Map.of(
+                "subject", "rides-value", "schema", "{\"type\":\"array\",\"items\":\"double\"}"));
+    SchemaFields schemas =
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.AVRO);
+    List<TypedRecord> records =
+        IntStream.rangeClosed(0, count)
+            .mapToObj(i -> i < count ? json : "[" + "0,".repeat(70_000) + "0]")
+            .map(value -> new RecordToWrite(0, null, UTF_8.encode(value), List.of(), null))
+            .map(schemas::typed)
+            .toList();
+    // No time passes, so only the size of a value ends a quick attempt.
+    AttemptThreads threads =
+        new AttemptThreads(attempts.quick::add, attempts.slow::add, new ManualClock(0));
+    var encoded =
+        new SchemaEncoder(
+                user ->
+                    new RemoteRegistry(
+                        (broker, api, request, version) ->
+                            CompletableFuture.completedFuture(doubles.toEnvelope()),
+                        new BrokerId(1)),
+                budget,
+                attempts,
+                threads)
+            .encode(new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", records)
+            .toCompletableFuture();
+    attempts.runQuick();
+    return encoded;
   }
 
   private static String account(String user) {

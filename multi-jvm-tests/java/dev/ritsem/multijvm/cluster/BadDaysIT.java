@@ -187,6 +187,31 @@ class BadDaysIT {
     }
   }
 
+  @Test
+  void aControllerWhoseBrokerPortIsCutOffMovesWithOnlyOneOtherBroker() throws IOException {
+    NodeOptions onlyVotes = NodeOptions.defaults().with("process.roles", "controller");
+    cluster.with(3, onlyVotes).behindProxies().prepare(directory);
+    List<RealNode> brokers = cluster.others(cluster.node(3));
+    // The oldest voter runs the controller.
+    brokers.forEach(RealNode::launch);
+    Deadline.in(LIMIT)
+        .await(
+            "the brokers have formed the cluster",
+            () -> brokers.stream().anyMatch(one -> one.log().contains("Waiting for node 3")),
+            cluster::logTails);
+    cluster.node(3).start();
+    brokers.forEach(RealNode::awaitReady);
+    RealNode cut = cluster.node(AuditedTopic.controllerOf(cluster));
+    Clients.createTopic(cut, new NewTopic("cut", AuditedTopic.PARTITIONS, (short) 2));
+    Clients.awaitAllInSync(cut, "cut", 2);
+
+    RealNode other = cluster.others(cut).get(0);
+    cluster.network().drop(Party.node(other.nodeId()), Party.node(cut.nodeId()), cut.brokerPort());
+
+    awaitFailover(cut, "cut");
+    assertThat(cut.log()).contains("No heartbeats arrive");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "OUTBOUND,true",

@@ -56,6 +56,9 @@ final class PayloadReader {
   /** After this time it is the turn of another client. */
   private static final long TIME_SLICE_NANOS = Duration.ofMillis(20).toNanos();
 
+  /** Skipping has no checkpoints, so a turn that skips more runs on the slow threads. */
+  private static final long QUICKLY_SKIPPED_BYTES_MAX = 8 << 20;
+
   /** Values up to the default size of a batch are read in any case. */
   private static final int VALUE_BYTES_MIN = 1_048_588;
 
@@ -75,7 +78,7 @@ final class PayloadReader {
   private final int valueBytesMax;
   private final AttemptThreads threads;
 
-  /** A batch holds its parsed schemas and its codec's buffers between its turns. */
+  /** A batch holds its parsed schemas between its turns. */
   private final Limiter<Object> batchesInWork = new Limiter<>();
 
   /**
@@ -225,20 +228,25 @@ final class PayloadReader {
     return known;
   }
 
-  /** Reads one batch, in several turns if it takes long. */
+  /**
+   * Reads one batch, in several turns if it takes long. Each turn opens the batch anew, because a
+   * codec and a record can take megabytes, and any number of users can wait for a turn.
+   */
   private final class Reading {
     private final boolean keys;
     private final boolean values;
     private final Map<NamedSchema, Known> parsed;
     private final AttemptExecutor place;
-    private final RecordIterator records;
+    private final RecordBatch batch;
     private final List<RecordError> errors = new ArrayList<>();
     private final CompletableFuture<List<RecordError>> result = new CompletableFuture<>();
 
-    /** The record whose reading has begun and not ended: the next attempt resumes with it. */
-    private @Nullable LogRecord current;
-
+    /** The record with which the next attempt resumes. */
     private int index;
+
+    /** The size of the records before it, without compression. */
+    private long readBytes;
+
     private long workedNanos;
 
     Reading(
@@ -251,14 +259,12 @@ final class PayloadReader {
       this.values = values;
       this.parsed = parsed;
       this.place = place;
-      this.records =
-          RecordIterator.outlines(
-              RecordBatch.at(batches.buffer(), batches.buffer().position()), valueBytesMax);
+      this.batch = RecordBatch.at(batches.buffer(), batches.buffer().position());
     }
 
     CompletionStage<List<RecordError>> begin() {
       readOn();
-      return result.whenComplete((read, failure) -> records.close());
+      return result;
     }
 
     // Each failure belongs to the batch.
@@ -279,33 +285,47 @@ final class PayloadReader {
 
     /** Returns whether the batch is done. */
     private boolean readSlice() {
+      if (readBytes > QUICKLY_SKIPPED_BYTES_MAX) {
+        TaskAttempt.leaveQuickThreads();
+      }
       long begun = clock.nanoTime();
+      try (RecordIterator records = RecordIterator.outlines(batch, valueBytesMax)) {
+        records.skipTo(index);
+        // Reads for at least as long as it has skipped, so that skipping at most doubles the time.
+        long skippedNanos = clock.nanoTime() - begun;
+        return readSlice(records, begun, skippedNanos + Math.max(TIME_SLICE_NANOS, skippedNanos));
+      }
+    }
+
+    private boolean readSlice(RecordIterator records, long begun, long sliceNanos) {
       BooleanSupplier isTimeUp = () -> workedNanos + (clock.nanoTime() - begun) > WORK_NANOS;
-      while ((current != null || records.hasNext()) && errors.size() < ERRORS_MAX) {
-        readNext(isTimeUp);
+      while (!isDone()) {
+        check(records.next(), isTimeUp);
+        readBytes = records.readBytes();
         long nanos = clock.nanoTime() - begun;
         if (workedNanos + nanos > WORK_NANOS) {
           throw new BatchRejected(
               ErrorCode.MESSAGE_TOO_LARGE,
               "Validating the records against their schemas took too long: send smaller batches");
         }
-        if (nanos > TIME_SLICE_NANOS) {
+        if (nanos > sliceNanos) {
           workedNanos += nanos;
-          return false;
+          break;
         }
       }
-      return true;
+      return isDone();
     }
 
-    private void readNext(BooleanSupplier isTimeUp) {
-      LogRecord record = current == null ? records.next() : current;
-      current = record;
+    private boolean isDone() {
+      return index == batch.recordsCount() || errors.size() == ERRORS_MAX;
+    }
+
+    private void check(LogRecord record, BooleanSupplier isTimeUp) {
       String problem = keys ? problem(record, true, parsed, isTimeUp) : "";
       if (problem.isEmpty() && values) {
         problem = problem(record, false, parsed, isTimeUp);
       }
       TaskAttempt.throwIfAbandoned();
-      current = null;
       if (!problem.isEmpty()) {
         errors.add(new RecordError(index, problem));
       }

@@ -17,6 +17,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.broker.server.handler.record.TopicSchemas.Payloads;
 import dev.ritsem.testing.ManualAttempts;
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.BatchRejected;
 import dev.ritsem.wire.record.BatchRules;
@@ -24,6 +25,7 @@ import dev.ritsem.wire.record.BatchValidator;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.NamedSchema;
 import dev.ritsem.wire.record.Origin;
+import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.ValidatedBatches;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import java.nio.ByteBuffer;
@@ -40,11 +42,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The schemas of records at a node that does not lead the topic of the registry. */
@@ -283,11 +287,16 @@ class RegisteredSchemasTest {
   }
 
   private static ValidatedBatches batch(int records, byte[] data) {
-    ByteBuffer value =
-        ByteBuffer.allocate(5 + data.length).put((byte) 0).putInt(1).put(data).flip();
-    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+    return batch(Compression.NONE, records, record -> data);
+  }
+
+  private static ValidatedBatches batch(
+      Compression codec, int records, IntFunction<byte[]> dataOf) {
+    try (BatchBuilder batch = new BatchBuilder(codec)) {
       for (int i = 0; i < records; i++) {
-        batch.append(0, null, value.duplicate(), List.of());
+        byte[] data = dataOf.apply(i);
+        ByteBuffer value = ByteBuffer.allocate(5 + data.length).put((byte) 0).putInt(1).put(data);
+        batch.append(0, null, value.flip(), List.of());
       }
       return BatchValidator.validate(batch.build(), BatchRules.DEFAULTS, 0, Origin.CLIENT);
     }
@@ -446,6 +455,49 @@ class RegisteredSchemasTest {
                 assertThat(errors.getNow(List.of()))
                     .hasSize(2)
                     .allMatch(error -> error.toString().contains("integer")));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LZ4", "SNAPPY"})
+  void aBatchKeepsNoRecordAndNoCodecBetweenItsTurns(Compression codec) {
+    leader.reply = number -> avro("guid", "int");
+    ManualAttempts attempts = new ManualAttempts();
+    PayloadReader reader =
+        new PayloadReader(leader.registry(), attempts, 1_000_000, attempts.threads);
+    ValidatedBatches large = batch(codec, 2, record -> new byte[900_000]);
+    List<CompletionStage<List<RecordError>>> waiting = new ArrayList<>();
+    waiting.add(reader.read(large, false, true, FIRST, ada, "ada"));
+    attempts.runAll();
+
+    long growth =
+        RetainedHeap.growthBy(
+            () -> {
+              for (int user = 0; user < 200; user++) {
+                waiting.add(reader.read(large, false, true, FIRST, ada, "eve" + user));
+              }
+              attempts.runQuick();
+            });
+
+    assertThat(waiting.get(200)).isNotDone();
+    assertThat(growth).as("less than a codec's buffers for each").isLessThan(200 * 30_000);
+    attempts.runAll();
+    assertThat(waiting)
+        .allSatisfy(errors -> assertThat(errors).isCompletedWithValueMatching(e -> e.size() == 2));
+  }
+
+  /** Each look at the clock ends a turn. */
+  @ParameterizedTest
+  @EnumSource
+  void eachTurnResumesWithTheNextRecord(Compression codec) throws Exception {
+    leader.reply = number -> avro("guid", "boolean");
+    AtomicLong looks = new AtomicLong();
+    Clock slow = clock(() -> TimeUnit.MILLISECONDS.toNanos(30 * looks.incrementAndGet()));
+    PayloadReader reader = new PayloadReader(leader.registry(), slow, 1_000_000);
+    ValidatedBatches batch = batch(codec, 9, record -> new byte[] {(byte) (record % 3)});
+
+    assertThat(get(reader.read(batch, false, true, FIRST, ada, "ada")))
+        .extracting(RecordError::batchIndex)
+        .containsExactly(2, 5, 8);
   }
 
   private static Clock clock(LongSupplier nanos) {

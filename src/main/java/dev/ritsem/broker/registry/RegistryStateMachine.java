@@ -40,7 +40,7 @@ public final class RegistryStateMachine
     RegistryDecision<R> decision;
     try {
       decision = request.decide().apply(state);
-      requireRoomForRemovals(decision.events(), output);
+      requireRoomInBatch(decision.events(), output);
     } catch (RegistryException fault) {
       output.answer(request.reply(), CompletableFuture.failedFuture(fault));
       return;
@@ -49,20 +49,28 @@ public final class RegistryStateMachine
     output.answer(request.reply(), CompletableFuture.completedFuture(decision.response()));
   }
 
-  /** Each removed version takes a record, and all records of a decision are in one batch. */
-  private static void requireRoomForRemovals(
+  /** All records of a decision are in one batch. The log's refusal would not tell the reason. */
+  private static void requireRoomInBatch(
       List<RegistryEvent> events, StateMachineOutput<RegistryEvent> output) {
-    if (events.stream().filter(SchemaRemoved.class::isInstance).count() < 2) {
-      return;
-    }
     long bytes = 0;
     for (RegistryEvent event : events) {
       bytes += RegistryRecordFormat.sizeInBytes(event);
       if (!output.fitsBatch(events.size(), bytes)) {
-        throw RegistryException.tooLarge(
-            "The subject has too many soft-deleted versions to remove them at once: permanently delete versions one by one, then try again.");
+        throw RegistryException.tooLarge(whyTooLarge(event, events));
       }
     }
+  }
+
+  /** Each removed version takes a record. */
+  private static String whyTooLarge(RegistryEvent exceeding, List<RegistryEvent> events) {
+    if (events.stream().filter(SchemaRemoved.class::isInstance).count() > 1) {
+      return "The subject has too many soft-deleted versions to remove them at once: permanently delete versions one by one, then try again.";
+    }
+    return String.format(
+        Locale.ROOT,
+        "Nothing was stored: the change takes a record of %,d bytes, which does not fit into a batch of topic %s (max.message.bytes). A schema's record includes its metadata and rules, also inherited ones.",
+        RegistryRecordFormat.sizeInBytes(exceeding),
+        NodeRegistry.TOPIC);
   }
 
   @Override

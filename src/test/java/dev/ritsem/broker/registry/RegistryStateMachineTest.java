@@ -54,6 +54,24 @@ class RegistryStateMachineTest {
   }
 
   @Test
+  void aSchemaWhoseRecordExceedsABatchIsRefusedAsTooLarge() {
+    driver.limitBatches(6_000);
+    driver.limitWrites(6_000);
+    String text = "\"int\"" + " ".repeat(6_000);
+    SchemaContent content = new SchemaContent(SchemaContent.AVRO, text, List.of(), null, null);
+    SchemaVersion version = new SchemaVersion("s", 1, 1, content.guid(), content, false, Map.of());
+
+    assertThat(
+            tell(state -> new RegistryDecision<>(List.of(new SchemaStored(version)), true))
+                .response())
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContainingAll("Nothing was stored", "max.message.bytes");
+    assertThat(tell(state -> RegistryDecision.of(state.isEmpty())).response())
+        .isCompletedWithValue(true);
+  }
+
+  @Test
   void failedRequestsLogAFewLinesWithAName() {
     try (CapturedLog log =
         new CapturedLog("dev.ritsem.broker.coordinator.StateMachineCore", Level.ERROR)) {

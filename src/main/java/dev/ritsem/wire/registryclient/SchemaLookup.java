@@ -22,10 +22,12 @@ interface SchemaLookup {
    * {@link #parse} reads it, so it never waits for that thread uncharged.
    */
   final class Response {
-    /** Parses the body. */
+    /** The body as it has arrived. */
     @FunctionalInterface
     interface Body {
       /**
+       * Parses it.
+       *
        * @throws FileNotFoundException if the registry does not have the schema
        * @throws IOException if no registry responds
        */

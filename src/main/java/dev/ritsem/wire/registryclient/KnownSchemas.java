@@ -2,8 +2,9 @@ package dev.ritsem.wire.registryclient;
 
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.AttemptExecutor;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * long as its schemas come quickly. Thread-safe.
  */
 final class KnownSchemas {
-  /** For parsing. An account uses one at a time, so another is served whatever its schemas cost. */
-  static final int THREADS = 2;
-
   /** Schemas that wait to be read. An account may have an equal share, or the minimum. */
   private static final int WANTED_MAX = 1_000;
 
@@ -54,7 +51,7 @@ final class KnownSchemas {
   /** Reads one schema from the registry, like {@link SchemaLookup#read}. */
   @FunctionalInterface
   interface Source {
-    CompletionStage<SchemaLookup.Parsed> read(int id, Executor threads);
+    CompletionStage<SchemaLookup.Parsed> read(int id, AttemptExecutor threads);
   }
 
   /**
@@ -108,7 +105,7 @@ final class KnownSchemas {
    */
   private final LruCache<IdOfAccount, Schema> failures = new LruCache<>(FAILURES_MAX);
 
-  private final FairExecutor reading;
+  private final AttemptThreads reading;
   private final Duration wait;
   private final Clock clock;
 
@@ -124,12 +121,12 @@ final class KnownSchemas {
       Function<String, Source> sources,
       long bytesMax,
       MemoryBudget budget,
-      Executor reading,
+      AttemptThreads reading,
       Duration wait,
       Clock clock) {
     this.sources = sources;
     this.schemas = new SchemaCache<>(bytesMax, budget, clock);
-    this.reading = FairExecutor.leastUsedFirst(reading, THREADS, clock::nanoTime);
+    this.reading = reading;
     this.wait = wait;
     this.clock = clock;
   }
@@ -176,12 +173,12 @@ final class KnownSchemas {
     if (!backlog.isReading && !backlog.wanted.isEmpty()) {
       backlog.isReading = true;
       int id = backlog.wanted.keySet().iterator().next();
-      Executor turns = task -> reading.place(backlog.account).execute(task);
+      AttemptExecutor turns = reading.of(backlog.account);
       turns.execute(() -> readAndFinish(backlog, id, turns));
     }
   }
 
-  private void readAndFinish(Backlog backlog, int id, Executor turns) {
+  private void readAndFinish(Backlog backlog, int id, AttemptExecutor turns) {
     Schema readForAnother = find(backlog.account, id);
     if (readForAnother != null && !readForAnother.isUnavailable()) {
       finish(backlog, id, readForAnother, false);

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import dev.ritsem.base.LetterCase;
-import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.PeakMemory;
@@ -129,7 +129,7 @@ public final class SchemaDecoder {
                 },
             cacheBytes,
             budget,
-            IdleThreads.of("ritsem-schemas", KnownSchemas.THREADS),
+            AttemptThreads.start("ritsem-schemas", clock),
             wait,
             clock),
         certain);

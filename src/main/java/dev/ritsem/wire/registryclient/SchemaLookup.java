@@ -2,6 +2,7 @@ package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.ritsem.base.limit.AttemptExecutor;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaType;
@@ -95,7 +96,7 @@ interface SchemaLookup {
    * @param threads parse the responses and the schema
    * @return fails like {@link ReferenceWalk#from} and {@link SchemaTexts#parse}
    */
-  default CompletionStage<Parsed> read(int id, Executor threads, PeakMemory memory) {
+  default CompletionStage<Parsed> read(int id, AttemptExecutor threads, PeakMemory memory) {
     return Response.parse(
             requestId(id),
             threads,
@@ -103,7 +104,7 @@ interface SchemaLookup {
             0,
             schema ->
                 ReferenceWalk.from(forDecoding(schema), this::requestVersion, threads, memory))
-        .thenApplyAsync(texts -> texts.parse(memory), threads);
+        .thenCompose(texts -> threads.attempt(() -> texts.parse(memory)));
   }
 
   /** Values of JSON Schema can be read without it. */

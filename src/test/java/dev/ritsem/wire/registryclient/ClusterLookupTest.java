@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.testing.ManualClock;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,16 +25,31 @@ class ClusterLookupTest {
   private final MemoryBudget budget = new MemoryBudget(100 << 20);
   private final Queue<RegistryReply> replies = new ArrayDeque<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final Queue<Runnable> slowTasks = new ArrayDeque<>();
+  private final AttemptThreads threads =
+      new AttemptThreads(tasks::add, slowTasks::add, new ManualClock(0));
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aReplyAndItsTextAreChargedInEachWait(boolean isReference) {
     var read = read(LARGE, isReference);
 
-    while (!tasks.isEmpty()) {
+    while (!tasks.isEmpty() || !slowTasks.isEmpty()) {
       assertThat(budget.transients().used()).isGreaterThan(replies.isEmpty() ? LARGE : 0);
+      (tasks.isEmpty() ? slowTasks : tasks).remove().run();
+    }
+    assertThat(read).isCompleted();
+  }
+
+  @Test
+  void aLargeSchemaLeavesTheQuickThreadsToOthers() {
+    var read = read(LARGE, false);
+    while (!tasks.isEmpty()) {
       tasks.remove().run();
     }
+
+    assertThat(read).isNotDone();
+    slowTasks.remove().run();
     assertThat(read).isCompleted();
   }
 
@@ -76,7 +94,7 @@ class ClusterLookupTest {
                 CompletableFuture.completedFuture(replies.remove().toEnvelope()),
             new BrokerId(1));
     return new ClusterLookup(registry)
-        .read(1, tasks::add, budget.newPeakMemory("ada"))
+        .read(1, threads.of("ada"), budget.newPeakMemory("ada"))
         .toCompletableFuture();
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.wire.registryclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.SystemClock;
@@ -29,7 +30,7 @@ class KnownSchemasTest {
             account -> source,
             1 << 20,
             budget,
-            Runnable::run,
+            new AttemptThreads(Runnable::run, Runnable::run, SystemClock.INSTANCE),
             Duration.ofMinutes(1),
             SystemClock.INSTANCE);
 

@@ -9,6 +9,8 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.AttemptExecutor;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.PeakMemory;
@@ -91,7 +93,7 @@ class SchemaDecoderTest {
     SchemaLookup.Parsed readNow(int id) throws IOException;
 
     @Override
-    default CompletionStage<SchemaLookup.Parsed> read(int id, Executor threads) {
+    default CompletionStage<SchemaLookup.Parsed> read(int id, AttemptExecutor threads) {
       try {
         return CompletableFuture.completedFuture(readNow(id));
       } catch (IOException e) {
@@ -104,7 +106,12 @@ class SchemaDecoderTest {
       ImmediateSource source, Executor reading, Duration wait, Clock clock) {
     return new SchemaDecoder(
         new KnownSchemas(
-            account -> source, CACHE_BYTES, MemoryBudget.unlimited(), reading, wait, clock),
+            account -> source,
+            CACHE_BYTES,
+            MemoryBudget.unlimited(),
+            new AttemptThreads(reading, reading, clock),
+            wait,
+            clock),
         true);
   }
 
@@ -423,7 +430,11 @@ class SchemaDecoderTest {
             id ->
                 new RegistryClient(Map.of("schema.registry.url", registry.url()))
                     .lookup()
-                    .read(id, Runnable::run, PeakMemory.uncharged())
+                    .read(
+                        id,
+                        new AttemptThreads(Runnable::run, Runnable::run, new ManualClock(0))
+                            .of("ada"),
+                        PeakMemory.uncharged())
                     .toCompletableFuture()
                     .join(),
             Runnable::run,
@@ -500,7 +511,8 @@ class SchemaDecoderTest {
 
   @Test
   void accountsThatWaitForTheRegistryOccupyNoThread() throws Exception {
-    CountDownLatch waiting = new CountDownLatch(KnownSchemas.THREADS);
+    int accounts = 10;
+    CountDownLatch waiting = new CountDownLatch(accounts);
     RegistryReply number = RegistryReply.json(Map.of("schema", "\"int\""));
     RemoteRegistry cluster =
         new RemoteRegistry(
@@ -519,12 +531,12 @@ class SchemaDecoderTest {
             CACHE_BYTES,
             MemoryBudget.unlimited(),
             new ManualClock(0));
-    for (int id = 1; id <= KnownSchemas.THREADS; id++) {
+    for (int id = 1; id <= accounts; id++) {
       var unused = all.forAccount("eve" + id).read(List.of(id));
     }
     waiting.await();
 
-    assertThat(decode(all.forAccount("ada"), value(9, 14)).json()).isEqualTo("7");
+    assertThat(decode(all.forAccount("ada"), value(99, 14)).json()).isEqualTo("7");
   }
 
   @Test

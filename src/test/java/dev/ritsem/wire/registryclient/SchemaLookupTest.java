@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.PeakMemory;
+import dev.ritsem.testing.ManualClock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,7 +65,8 @@ class SchemaLookupTest {
     Chain chain = new Chain();
     Queue<Runnable> tasks = new ArrayDeque<>();
 
-    var read = chain.read(LEVELS, tasks::add, PeakMemory.uncharged());
+    AttemptThreads threads = new AttemptThreads(tasks::add, tasks::add, new ManualClock(0));
+    var read = chain.read(LEVELS, threads.of("ada"), PeakMemory.uncharged());
     while (!tasks.isEmpty()) {
       tasks.remove().run();
     }

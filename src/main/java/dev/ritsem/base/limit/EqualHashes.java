@@ -23,15 +23,16 @@ public final class EqualHashes {
    * @throws WireException if too many others have its hash
    */
   public void add(Object key) {
-    List<Object> others = byHash.computeIfAbsent(key.hashCode(), hash -> new ArrayList<>(1));
-    if (others.contains(key)) {
-      return;
-    }
-    if (others.size() == EQUAL_HASHES_MAX) {
+    if (!tryAdd(key)) {
       throw WireException.invalidRequest(
           "more than %s of these topics or partitions have the same hash: use fewer topics at a time"
               .formatted(EQUAL_HASHES_MAX));
     }
-    others.add(key);
+  }
+
+  /** Counts any key, unless it is known. Returns false if too many others have its hash. */
+  public boolean tryAdd(Object key) {
+    List<Object> others = byHash.computeIfAbsent(key.hashCode(), hash -> new ArrayList<>(1));
+    return others.contains(key) || (others.size() < EQUAL_HASHES_MAX && others.add(key));
   }
 }

@@ -118,6 +118,7 @@ final class AvroOutline {
             : Objects.requireNonNullElse(schema.path("namespace").textValue(), outer);
     String fullName = names.checked(fullName(name.substring(dot + 1), namespace));
     names.count((long) namespace.length() * schema.path("aliases").size());
+    checkAliases(schema.path("aliases"), namespace);
     heights.put(fullName, 0);
     String type = schema.path("type").asText();
     if (type.equals("fixed")) {
@@ -168,6 +169,18 @@ final class AvroOutline {
       names.count(CHARACTERS_PER_PLACEHOLDER + fullName(name, namespace).length());
     }
     return height;
+  }
+
+  /** Avro keeps the aliases of each type in a set. */
+  private static void checkAliases(JsonNode aliases, String namespace)
+      throws InvalidSchemaException {
+    SchemaNames ofType = new SchemaNames();
+    for (JsonNode alias : aliases) {
+      String name = alias.asText();
+      int dot = name.lastIndexOf('.');
+      ofType.countHash(
+          fullName(name.substring(dot + 1), dot < 0 ? namespace : name.substring(0, dot)));
+    }
   }
 
   private static String fullName(String name, String namespace) {

@@ -9,6 +9,7 @@ import dev.ritsem.base.limit.PeakMemory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -77,7 +78,8 @@ final class AvroSchema implements ParsedSchema {
       var unused = parse(outline, parser, reference.text(), what);
     }
     List<Schema> referenced = List.copyOf(parser.getTypes().values());
-    names.ofReferences = Set.copyOf(names.invalid.keySet());
+    // Set.copyOf would search equal hashes one by one.
+    names.ofReferences = new HashSet<>(names.invalid.keySet());
     Schema schema = parse(outline, parser, text, "The schema");
     return new AvroSchema(schema, referenced, outline, names.firstProblem());
   }

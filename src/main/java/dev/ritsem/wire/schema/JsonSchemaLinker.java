@@ -79,6 +79,7 @@ final class JsonSchemaLinker {
   private void run() throws InvalidSchemaException {
     read();
     for (int i = 0; i < references.size(); i++) {
+      HeapGuard.checkpoint();
       Place reference = references.get(i);
       String text = reference(reference.schema());
       JsonNode target = target(reference.base(), text);
@@ -154,9 +155,13 @@ final class JsonSchemaLinker {
     return fragment < 0 ? uri : uri.substring(0, fragment);
   }
 
+  /** A URI that is too long for a name stays as it is, because resolving takes quadratic time. */
   private static String resolve(String base, String uri) {
+    if (base.isEmpty() || withoutFragment(uri).length() > SchemaNames.CHARACTERS_MAX) {
+      return uri;
+    }
     try {
-      return base.isEmpty() ? uri : URI.create(base).resolve(uri).toString();
+      return URI.create(base).resolve(uri).toString();
     } catch (IllegalArgumentException notUri) {
       return uri;
     }

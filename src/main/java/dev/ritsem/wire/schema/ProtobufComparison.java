@@ -104,6 +104,7 @@ final class ProtobufComparison {
   private void fields(MessageType now, MessageType before) {
     Map<Integer, Field> left = byNumber(now);
     for (Field field : before.getFieldsAndOneOfFields()) {
+      HeapGuard.checkpoint();
       Field other = left.remove(field.getTag());
       if (other != null) {
         field(now, other, field);
@@ -197,6 +198,7 @@ final class ProtobufComparison {
   private void oneOfs(MessageType now, MessageType before) {
     Set<Integer> numbers = byNumber(now).keySet();
     for (OneOf oneOf : before.getOneOfs()) {
+      HeapGuard.checkpoint();
       if (now.oneOf(oneOf.getName()) != null) {
         for (Field field : oneOf.getFields()) {
           if (!numbers.contains(field.getTag())) {
@@ -212,13 +214,14 @@ final class ProtobufComparison {
       oneOf.getFields().forEach(field -> homes.put(field.getTag(), oneOf.getName()));
     }
     for (OneOf oneOf : now.getOneOfs()) {
+      HeapGuard.checkpoint();
       Map<Integer, String> moved =
           oneOf.getFields().stream()
               .map(Field::getTag)
               .filter(homes::containsKey)
               .filter(tag -> !oneOf.getName().equals(homes.get(tag)))
               .collect(Collectors.toMap(tag -> tag, homes::get));
-      boolean isRenamed = !moved.containsValue("") && Set.copyOf(moved.values()).size() == 1;
+      boolean isRenamed = !moved.containsValue("") && new HashSet<>(moved.values()).size() == 1;
       if (before.oneOf(oneOf.getName()) != null
           ? !moved.isEmpty()
           : moved.size() > 1 && !isRenamed) {

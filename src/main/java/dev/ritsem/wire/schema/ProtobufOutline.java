@@ -149,7 +149,7 @@ final class ProtobufOutline {
       names.count((long) files * dot);
     }
     for (ServiceElement service : file.getServices()) {
-      String name = names.checked(outer + '.' + service.getName());
+      String name = typeName(outer, service.getName(), names);
       names.count((long) name.length() * service.getRpcs().size());
       countOptions(service.getOptions(), names);
       for (RpcElement rpc : service.getRpcs()) {
@@ -160,6 +160,14 @@ final class ProtobufOutline {
     names.count(outer.length() * fields(file.getExtendDeclarations()));
     checkNames(outer, file.getExtendDeclarations(), names);
     check(outer, file.getTypes(), names);
+  }
+
+  private static String typeName(String outer, String own, SchemaNames names)
+      throws InvalidSchemaException {
+    String name = names.checked(outer + '.' + own);
+    // Without a package, Wire's name has no leading dot.
+    names.countHash(name.startsWith(".") ? name.substring(1) : name);
+    return name;
   }
 
   /** Values, options and errors repeat these names. */
@@ -256,7 +264,7 @@ final class ProtobufOutline {
   private static void check(String outer, List<? extends TypeElement> types, SchemaNames names)
       throws InvalidSchemaException {
     for (TypeElement type : types) {
-      String name = names.checked(outer + '.' + type.getName());
+      String name = typeName(outer, type.getName(), names);
       names.count(name.length() * members(type));
       checkNames(name, type, names);
       names.countRanges(ranges(type));

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.schema;
 
+import dev.ritsem.base.limit.EqualHashes;
 import java.util.Locale;
 
 /**
@@ -31,6 +32,7 @@ final class SchemaNames {
   private static final int CHARACTERS_PER_LOOKUP = 50;
 
   private final SchemaMemory memory;
+  private final EqualHashes types = new EqualHashes();
   private long charged;
   private long characters;
   private long extensionCharacters;
@@ -97,6 +99,13 @@ final class SchemaNames {
 
   long sizeInBytes() {
     return BYTES_PER_CHARACTER * total();
+  }
+
+  /** The libraries' names of types are not comparable, so maps search equal hashes one by one. */
+  void countHash(String fullName) throws InvalidSchemaException {
+    if (!types.tryAdd(fullName)) {
+      throw new InvalidSchemaException("too many of its names have the same hash");
+    }
   }
 
   /** Counts and returns a full name, unless it is too long. */

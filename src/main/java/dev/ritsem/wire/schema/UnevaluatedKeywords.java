@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.HeapGuard;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,6 +54,7 @@ final class UnevaluatedKeywords {
   }
 
   private void step() {
+    HeapGuard.checkpoint();
     if (++steps > STEPS_MAX) {
       throw new SchemaLimitException(
           String.format(

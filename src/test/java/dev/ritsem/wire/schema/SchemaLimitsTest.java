@@ -9,6 +9,8 @@ import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.UnknownFieldSet;
+import dev.ritsem.testing.CollidingNames;
+import dev.ritsem.testing.ManualAttempts;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Collections;
@@ -70,6 +72,11 @@ class SchemaLimitsTest {
             "the same with a long name",
             usingItself("n".repeat(990), 9_000),
             "fully qualified names"),
+        avro(
+            "aliases with equal hashes",
+            "{\"type\":\"fixed\",\"size\":1,\"name\":\"n.F\",\"aliases\":[%s]}"
+                .formatted(each(300, i -> (i % 2 == 0 ? "\"n." : "\"") + colliding(i) + '"')),
+            "same hash"),
         avro("many records", "[" + each(9_000, i -> record(i, "\"int\"")) + "]", "too many types"),
         avro(
             "a long namespace",
@@ -109,8 +116,20 @@ class SchemaLimitsTest {
         .formatted(namespace, each(times, i -> "\"R\""));
   }
 
+  private static String colliding(int number) {
+    return CollidingNames.of(number, 32);
+  }
+
   private static Stream<Arguments> protobuf() {
     return Stream.of(
+        protobuf(
+            "messages with equal hashes",
+            lines(300, i -> "message " + colliding(i) + " {}"),
+            "same hash"),
+        protobuf(
+            "services with equal hashes",
+            lines(300, i -> "service " + colliding(i) + " {}"),
+            "same hash"),
         protobuf(
             "options for many ranges",
             "message M { extensions %s [(x) = \"%s\"]; }"
@@ -204,6 +223,28 @@ class SchemaLimitsTest {
         protobuf("no descriptor", "////".repeat(200_000), "not valid Protobuf"));
   }
 
+  private static String detour(String keyword) {
+    return "{\"$id\":\"http://h/x\",\"not\":{\"%s\":\"%s\"}}"
+        .formatted(keyword, "a/".repeat(2_000) + "../".repeat(2_000) + "x");
+  }
+
+  /** A reference takes long if its base has many dot segments. */
+  @Test
+  void eachReferenceIsACheckpoint() throws Exception {
+    ManualAttempts attempts = new ManualAttempts();
+    String text = "{\"allOf\":[" + each(30, i -> "{\"$ref\":\"#\"}") + "]}";
+    var parsed =
+        attempts
+            .threads
+            .of("eve")
+            .attempt(() -> refused(() -> SchemaType.JSON.parse(text, List.of()).canonicalText()));
+
+    attempts.runQuick();
+    assertThat(parsed).as("30 schemas and 30 references exceed 50 checkpoints").isNotDone();
+    attempts.runAll();
+    assertThat(parsed).isCompletedWithValue(text);
+  }
+
   private static Stream<Arguments> json() {
     return Stream.of(
         json("deep", nested("{\"not\":", "{}", "}", 90_000), "depth (501)"),
@@ -211,6 +252,8 @@ class SchemaLimitsTest {
             "a long base",
             "{\"$id\":\"http://h/%s/\"}".formatted("a".repeat(2_000)),
             "1,000 characters"),
+        json("an ID that is short only once it is resolved", detour("$id"), "1,000 characters"),
+        json("such a reference", detour("$ref"), "not valid JSON Schema: $ref a/a/"),
         json(
             "only brackets",
             "{\"a\":[" + each(1_200, i -> nested("[", "", "]", 400)) + "]}",

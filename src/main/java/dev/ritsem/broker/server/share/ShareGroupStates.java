@@ -13,6 +13,7 @@ import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.DeleteShareSt
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ListShareState;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateFenced;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import java.util.ArrayList;
@@ -112,6 +113,7 @@ public final class ShareGroupStates {
                     ? persister.initialize(
                         key, change.stateEpoch(), startOffset.applyAsLong(key), account)
                     : CompletableFuture.completedFuture(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+        .thenCompose(results -> reportFencing(groupId, results, account).thenApply(done -> results))
         .whenComplete((results, failure) -> pending.release(account, isAdmitted ? bytes : 0))
         .thenCompose(
             results -> {
@@ -121,6 +123,29 @@ public final class ShareGroupStates {
                       groupId, results.partitions(true), results.partitions(false), noted));
               return noted.thenApply(done -> results.errors());
             });
+  }
+
+  /**
+   * Tells the group the epoch of one partition's state that has fenced it, if there is any. If that
+   * fails, the next attempt is fenced too, and asks again.
+   */
+  private CompletionStage<ErrorCode> reportFencing(
+      String groupId, Results results, String account) {
+    return results.errors().entrySet().stream()
+        .filter(result -> result.getValue() == ErrorCode.FENCED_STATE_EPOCH)
+        .findAny()
+        .map(
+            fenced ->
+                persister
+                    .summary(fenced.getKey(), account)
+                    .thenCompose(
+                        stored -> {
+                          AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
+                          groups.tell(new ShareStateFenced(groupId, stored.stateEpoch(), noted));
+                          return noted;
+                        })
+                    .exceptionally(SharePersister::errorOf))
+        .orElse(CompletableFuture.completedFuture(ErrorCode.NONE));
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbea
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateFenced;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
 import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -155,10 +156,105 @@ class ShareGroupTest {
     driver.reload();
     assertThat(stateToDelete()).containsOnlyKeys(TOPIC_ID);
 
-    Answer<ErrorCode> noted = new Answer<>();
-    driver.tell(new ShareStateDeleted(GROUP, Set.of(TOPIC_ID), noted));
-    assertThat(noted.response()).isEqualTo(ErrorCode.NONE);
+    stateIsDeleted(Set.of(TOPIC_ID));
     assertThat(stateToDelete()).isEmpty();
+  }
+
+  @Test
+  void stateThatMayHaveBeenCreatedIsRemembered() {
+    heartbeat("m", 0).response();
+    initialized(Map.of(), PARTITION);
+    heartbeat("m", -1).response();
+
+    assertThat(stateToDelete()).containsOnlyKeys(TOPIC_ID);
+  }
+
+  @Test
+  void theGroupStaysIfItGotNewStateDuringItsDeletion() {
+    joinAndLeave();
+    stateIsDeleted(stateToDelete().keySet());
+    joinAndLeave();
+
+    assertThat(deleteGroup().refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    Set<TopicId> topics = stateToDelete().keySet();
+    assertThat(deleteGroup().refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    stateIsDeleted(topics);
+    assertThat(deleteGroup().response()).isEqualTo(ErrorCode.NONE);
+  }
+
+  /** Otherwise the deletion could arrive last, and the partition would never have state again. */
+  @Test
+  void stateIsNotCreatedWhileItIsBeingDeleted() {
+    ShareStateChange created = Objects.requireNonNull(heartbeat("m", 0).response().uninitialized());
+    initialized(PARTITION, Map.of());
+    heartbeat("m", -1).response();
+    Set<TopicId> topics = stateToDelete().keySet();
+
+    Answer<ShareStateChange> reset = new Answer<>();
+    driver.tell(new ResetShareState(GROUP, created.partitions(), reset));
+    assertThat(reset.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    assertThat(heartbeat("m", 0).response().uninitialized()).isNull();
+
+    stateIsDeleted(topics);
+    assertThat(heartbeat("m", 0).response().uninitialized()).isNotNull();
+  }
+
+  @Test
+  void anInterruptedDeletionHoldsUpNewStateOnlyForAWhile() {
+    joinAndLeave();
+    stateToDelete();
+    driver.reload();
+    assertThat(heartbeat("m", 0).response().uninitialized()).isNull();
+
+    driver.advanceMs(30_000);
+
+    assertThat(heartbeat("m", 0).response().uninitialized()).isNotNull();
+  }
+
+  @Test
+  void theGroupOvertakesStateThatAnEarlierOneHasLeft() {
+    heartbeat("m", 0).response();
+
+    assertThat(epochAfterFencingBy(40)).isEqualTo(41);
+    assertThat(epochAfterFencingBy(41)).as("a late report").isEqualTo(41);
+    assertThat(epochAfterFencingBy(Integer.MAX_VALUE)).isEqualTo(41);
+  }
+
+  private int epochAfterFencingBy(int storedEpoch) {
+    driver.tell(new ShareStateFenced(GROUP, storedEpoch, new Answer<>()));
+    initialized(Map.of(), PARTITION);
+    return Objects.requireNonNull(heartbeat("m", 0).response().uninitialized()).stateEpoch();
+  }
+
+  @Test
+  void stateIsNotDeletedWhileItIsBeingCreated() {
+    heartbeat("m", 0).response();
+    heartbeat("m", -1).response();
+
+    Answer<Map<TopicId, TopicPartitions>> early = new Answer<>();
+    driver.tell(new DeleteShareStates(GROUP, null, early));
+    assertThat(early.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+
+    driver.advanceMs(30_000);
+    assertThat(stateToDelete()).containsOnlyKeys(TOPIC_ID);
+  }
+
+  private void joinAndLeave() {
+    heartbeat("m", 0).response();
+    initialized(PARTITION, Map.of());
+    heartbeat("m", -1).response();
+  }
+
+  private void stateIsDeleted(Set<TopicId> topics) {
+    Answer<ErrorCode> noted = new Answer<>();
+    driver.tell(new ShareStateDeleted(GROUP, topics, noted));
+    assertThat(noted.response()).isEqualTo(ErrorCode.NONE);
+  }
+
+  private Answer<ErrorCode> deleteGroup() {
+    Answer<ErrorCode> answer = new Answer<>();
+    driver.tell(new DeleteGroup(GROUP, answer));
+    return answer;
   }
 
   private Map<TopicId, TopicPartitions> stateToDelete() {
@@ -170,14 +266,12 @@ class ShareGroupTest {
   @Test
   void aGroupWithMembersCannotBeDeleted() {
     heartbeat("m", 0).response();
-    Answer<ErrorCode> refused = new Answer<>();
-    driver.tell(new DeleteGroup(GROUP, refused));
-    assertThat(refused.refusal()).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+    initialized(PARTITION, Map.of());
+    assertThat(deleteGroup().refusal()).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
 
     assertThat(heartbeat("m", -1).response().memberEpoch()).isEqualTo(-1);
-    Answer<ErrorCode> deleted = new Answer<>();
-    driver.tell(new DeleteGroup(GROUP, deleted));
-    assertThat(deleted.response()).isEqualTo(ErrorCode.NONE);
+    stateIsDeleted(stateToDelete().keySet());
+    assertThat(deleteGroup().response()).isEqualTo(ErrorCode.NONE);
     assertThat(driver.machine().isEmpty()).isTrue();
     assertThat(heartbeat("m", 2).refusal()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
   }

@@ -11,6 +11,7 @@ import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.DeleteShareSt
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ListShareState;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateFenced;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.NewTopic;
@@ -28,9 +29,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteShareGroupStateResponse;
 import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
+import org.apache.kafka.common.requests.ReadShareGroupStateSummaryResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +53,7 @@ class ShareGroupStatesTest {
   private final ShareGroupStates states =
       new ShareGroupStates(groups.coordinator(), persister(), tasks::add);
   private Map<TopicId, TopicPartitions> stored = partitions(1);
+  private int storedEpoch;
 
   private SharePersister persister() {
     CoreController controller = CoreController.ofBrokers(1);
@@ -64,13 +69,21 @@ class ShareGroupStatesTest {
 
   private CompletionStage<ApiMessage> answer(ApiMessage request) {
     CompletableFuture<ApiMessage> response = new CompletableFuture<>();
-    unanswered.add(
-        () ->
-            response.complete(
-                request instanceof DeleteShareGroupStateRequestData
-                    ? DeleteShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0)
-                    : InitializeShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0)));
+    unanswered.add(() -> response.complete(responseTo(request)));
     return response;
+  }
+
+  private ApiMessage responseTo(ApiMessage request) {
+    if (request instanceof DeleteShareGroupStateRequestData) {
+      return DeleteShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0);
+    } else if (request instanceof ReadShareGroupStateSummaryRequestData) {
+      return ReadShareGroupStateSummaryResponse.toResponseData(
+          Uuid.ZERO_UUID, 0, 0, 0, 0, storedEpoch);
+    }
+    return storedEpoch > 1
+        ? InitializeShareGroupStateResponse.toErrorResponseData(
+            Uuid.ZERO_UUID, 0, Errors.FENCED_STATE_EPOCH, "Fenced.")
+        : InitializeShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0);
   }
 
   @BeforeEach
@@ -144,6 +157,24 @@ class ShareGroupStatesTest {
     initialize("h", "alice");
 
     assertThat(unanswered).hasSize(ofMallory + 1);
+  }
+
+  @Test
+  void aGroupLearnsTheEpochThatHasFencedIt() {
+    List<Integer> reported = new ArrayList<>();
+    groups.on(
+        ShareStateFenced.class,
+        asked -> {
+          reported.add(asked.stateEpoch());
+          asked.reply().send(ErrorCode.NONE);
+        });
+    stored = partitions(3);
+    storedEpoch = 7;
+
+    initialize("g", "alice");
+    finishWork();
+
+    assertThat(reported).containsExactly(7);
   }
 
   private void initialize(String group, String account) {

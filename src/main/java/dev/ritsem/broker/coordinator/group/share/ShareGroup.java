@@ -15,6 +15,7 @@ import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ListShareStat
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ResetShareState;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeat;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateFenced;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
 import dev.ritsem.broker.coordinator.group.type.AdditionalProtocol;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
@@ -93,20 +94,36 @@ public final class ShareGroup extends ModernGroup<ShareMember, ShareGroupState>
       output.answer(describe.reply(), describe(SimpleAssignor.NAME));
     } else if (request instanceof ShareStateInitialized initialized) {
       states.initialized(initialized, output);
+    } else if (request instanceof ShareStateFenced fenced) {
+      states.fenced(fenced, output);
     } else if (request instanceof ListShareState list) {
       requirePresent();
       output.answer(list.reply(), core.state().initialized());
     } else if (request instanceof ResetShareState reset) {
-      checkDeleteGroup(); // without members, as for a deletion
+      requireNoMembers();
       states.reset(reset, nowMs, output);
     } else if (request instanceof DeleteShareStates delete) {
       requirePresent();
-      checkDeleteGroup();
-      states.delete(delete, output);
+      requireNoMembers();
+      states.delete(delete, nowMs, output);
     } else if (request instanceof ShareStateDeleted deleted) {
       states.deleted(deleted, output);
     } else if (request instanceof MemberDisconnected disconnected) {
       disconnected(disconnected, output);
+    }
+  }
+
+  private void requireNoMembers() {
+    super.checkDeleteGroup();
+  }
+
+  /** A member may have joined and left since the state was deleted. The client then retries. */
+  @Override
+  public void checkDeleteGroup() {
+    requireNoMembers();
+    if (states.mayExist()) {
+      throw new WireException(
+          ErrorCode.COORDINATOR_NOT_AVAILABLE, "The group was used during its deletion.");
     }
   }
 

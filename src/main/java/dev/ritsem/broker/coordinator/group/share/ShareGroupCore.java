@@ -66,8 +66,11 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
 
   /** Raises the group epoch; a new group begins at 2, as in Kafka. */
   void raiseEpoch(StateMachineOutput<GroupEvent> output) {
-    output.append(
-        new ShareGroupMetadata(groupId(), Math.max(1, state().epoch()) + 1, topicsHash()));
+    raiseEpochAbove(Math.max(1, state().epoch()), output);
+  }
+
+  void raiseEpochAbove(int epoch, StateMachineOutput<GroupEvent> output) {
+    output.append(new ShareGroupMetadata(groupId(), epoch + 1, topicsHash()));
   }
 
   /** Computes the target assignments for the group epoch. */

@@ -71,6 +71,13 @@ public sealed interface ShareGroupRequest extends GroupRequest {
       ResponseCallback<ErrorCode> reply)
       implements ShareGroupRequest {}
 
+  /**
+   * State could not be created, because the stored one has a higher epoch. An earlier group with
+   * the same ID may have left it behind.
+   */
+  record ShareStateFenced(String groupId, int stateEpoch, ResponseCallback<ErrorCode> reply)
+      implements ShareGroupRequest {}
+
   /** Requests the partitions that have delivery state. */
   record ListShareState(String groupId, ResponseCallback<Map<TopicId, TopicPartitions>> reply)
       implements ShareGroupRequest {}

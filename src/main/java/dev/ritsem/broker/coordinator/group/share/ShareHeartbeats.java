@@ -118,7 +118,7 @@ final class ShareHeartbeats {
   /** The next heartbeat comes early if an assignment is about to change. */
   private int intervalMs(boolean initializes, long waitMs) {
     int interval = core.timers().heartbeatIntervalMs();
-    if (initializes || !core.state().initializing().isEmpty()) {
+    if (initializes || states.isCreating()) {
       return Math.min(interval, HeartbeatIntervals.SHORTEST_MS);
     }
     return core.state().assignmentEpoch() < core.state().epoch()

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.share;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
@@ -11,6 +12,7 @@ import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.DeleteShareSt
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ResetShareState;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateFenced;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
@@ -29,11 +31,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The partitions of a share group whose delivery state the share coordinator has. State is created
  * in two steps: the group's record names the partition as initializing, then the state is created,
- * then the partition counts as initialized. So no state is forgotten when the group is deleted.
+ * then the partition counts as initialized. An attempt that fails may still have created state, so
+ * the partition stays initializing, and the group cannot be deleted before its state is.
  */
 final class SharePartitionStates {
-  /** After this time an attempt to create state counts as lost. */
+  /** After this time an attempt to create or delete state counts as lost. */
   private static final long ATTEMPT_MS = 30_000;
+
+  /** The highest epoch of stored state that the group overtakes. It leaves room to count on. */
+  private static final int OVERTAKEN_EPOCH_MAX = 1 << 30;
 
   /** What the group itself holds for a partition. */
   private static final long PARTITION_BYTES = 200;
@@ -43,12 +49,38 @@ final class SharePartitionStates {
   /** Attempts of this coordinator by initializing topic; the time of the newest. */
   private final Map<TopicId, Long> attempts = Shrinking.map();
 
+  /** When this coordinator last began to delete a topic's state, or found that another one had. */
+  private final Map<TopicId, Long> deletions = Shrinking.map();
+
   SharePartitionStates(ShareGroupCore core) {
     this.core = core;
   }
 
   void forgetAttempts() {
     attempts.clear();
+    deletions.clear();
+  }
+
+  boolean isCreating() {
+    return !attempts.isEmpty();
+  }
+
+  /** Whether the share coordinator may have state that a deletion would find. */
+  boolean mayExist() {
+    return !core.state().initializing().isEmpty()
+        || !core.state().initialized().isEmpty()
+        || core.state().deleting().keySet().stream().anyMatch(id -> core.topics().find(id) != null);
+  }
+
+  private boolean isBeingCreated(TopicId topic, long nowMs) {
+    Long attempt = attempts.get(topic);
+    return attempt != null && nowMs - attempt < ATTEMPT_MS;
+  }
+
+  /** A deletion has no epoch. If it arrived late, it would remove state that is created now. */
+  private boolean isBeingDeleted(TopicId topic, long nowMs) {
+    return core.state().deleting().containsKey(topic)
+        && nowMs - deletions.computeIfAbsent(topic, found -> nowMs) < ATTEMPT_MS;
   }
 
   /** Finds subscribed partitions without state and marks them; null if there are none. */
@@ -61,12 +93,14 @@ final class SharePartitionStates {
         without.add(partition);
       }
       without.removeAll(of(core.state().initialized(), topic.id()));
-      Long attempt = attempts.get(topic.id());
-      if (attempt != null && nowMs - attempt < ATTEMPT_MS) {
+      if (isBeingCreated(topic.id(), nowMs)) {
         without.removeAll(of(core.state().initializing(), topic.id()));
       }
+      if (without.isEmpty() || isBeingDeleted(topic.id(), nowMs)) {
+        continue;
+      }
       bytes += bytesOf(without);
-      if (!without.isEmpty() && output.hasMemory(bytes)) {
+      if (output.hasMemory(bytes)) {
         attempts.put(topic.id(), nowMs);
         missing.put(topic.id(), new TopicPartitions(topic.name(), without));
       }
@@ -97,15 +131,23 @@ final class SharePartitionStates {
         isNew |= !partitions.isEmpty();
       }
     }
-    for (Map.Entry<TopicId, Set<Integer>> topic : request.failed().entrySet()) {
-      remove(initializing, topic.getKey(), topic.getValue());
-      attempts.remove(topic.getKey());
-    }
+    request.failed().keySet().forEach(attempts::remove);
     if (!initializing.equals(core.state().initializing())) {
       write(initializing, initialized, core.state().deleting(), output);
       if (isNew && core.state().assignmentEpoch() == core.state().epoch()) {
         core.raiseEpoch(output);
       }
+    }
+    output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
+  }
+
+  /** Takes a higher epoch than that of the stored state, so that the next attempt replaces it. */
+  void fenced(ShareStateFenced request, StateMachineOutput<GroupEvent> output) {
+    int stored = request.stateEpoch();
+    if (core.state().isPresent()
+        && stored > core.state().epoch()
+        && stored <= OVERTAKEN_EPOCH_MAX) {
+      core.raiseEpochAbove(stored, output);
     }
     output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
   }
@@ -117,6 +159,10 @@ final class SharePartitionStates {
   void reset(ResetShareState request, long nowMs, StateMachineOutput<GroupEvent> output) {
     long bytes = 0;
     for (Map.Entry<TopicId, TopicPartitions> topic : request.partitions().entrySet()) {
+      if (isBeingDeleted(topic.getKey(), nowMs)) {
+        throw new WireException(
+            ErrorCode.COORDINATOR_NOT_AVAILABLE, "The offsets of the group are being deleted.");
+      }
       Set<Integer> added = new HashSet<>(topic.getValue().partitions());
       added.removeAll(of(core.state().initialized(), topic.getKey()));
       bytes += bytesOf(added);
@@ -137,7 +183,7 @@ final class SharePartitionStates {
         request.reply(), new ShareStateChange(core.state().epoch(), request.partitions()));
   }
 
-  void delete(DeleteShareStates request, StateMachineOutput<GroupEvent> output) {
+  void delete(DeleteShareStates request, long nowMs, StateMachineOutput<GroupEvent> output) {
     Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
     Map<TopicId, TopicPartitions> initialized = new HashMap<>(core.state().initialized());
     Map<TopicId, String> deleting = new HashMap<>(core.state().deleting());
@@ -163,8 +209,14 @@ final class SharePartitionStates {
         add(deleted, topic.getKey(), topic.getValue(), all);
       }
     }
+    // The deletion could overtake the creation, whose state no group would know then.
+    if (deleted.keySet().stream().anyMatch(topic -> isBeingCreated(topic, nowMs))) {
+      throw new WireException(
+          ErrorCode.COORDINATOR_NOT_AVAILABLE, "The offsets of the group are being initialized.");
+    }
     deleted.keySet().forEach(initialized::remove);
     deleted.keySet().forEach(initializing::remove);
+    deleted.keySet().forEach(topic -> deletions.put(topic, nowMs));
     if (!deleted.isEmpty()) {
       write(initializing, initialized, deleting, output);
     }
@@ -202,6 +254,7 @@ final class SharePartitionStates {
       Map<TopicId, String> deleting,
       StateMachineOutput<GroupEvent> output) {
     attempts.keySet().retainAll(initializing.keySet());
+    deletions.keySet().retainAll(deleting.keySet());
     output.append(
         new ShareGroupStatePartitionMetadata(core.groupId(), initializing, initialized, deleting));
   }

@@ -48,6 +48,7 @@ import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbea
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
+import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
 import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeat;
 import dev.ritsem.broker.coordinator.group.streams.StreamsHeartbeatResult;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
@@ -285,7 +286,11 @@ class RetainedHeapTest {
   }
 
   private void deleteShareState(TopicId id) {
-    groups.tell(new DeleteShareStates(group(), null, new Answer<>()));
+    groups.tell(
+        new ShareStateInitialized(group(), Map.of(id, Set.of(0)), Map.of(), new Answer<>()));
+    groups.ask(
+        (Answer<Map<TopicId, TopicPartitions>> reply) ->
+            new DeleteShareStates(group(), null, reply));
     groups.tell(new ShareStateDeleted(group(), Set.of(id), new Answer<>()));
   }
 

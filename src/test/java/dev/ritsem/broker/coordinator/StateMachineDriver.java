@@ -138,6 +138,11 @@ public final class StateMachineDriver<
     settleUnlessHeld();
   }
 
+  /** The topics change, but only the next coordinator sees it. */
+  public void topicsAtNextLoad(ClusterImage newImage) {
+    image = newImage;
+  }
+
   /**
    * From now on appends wait for {@link #commitNext}, {@link #refuseNext} or {@link #unknownNext}.
    */

@@ -35,6 +35,11 @@ public final class ShareStateMachine
   /** Part of the partition's own size, so that ordinary acknowledgements are never refused. */
   private static final int INCLUDED_BATCHES = 16;
 
+  private static final String UNKNOWN_TOPIC_TIMER = "unknown-topic";
+
+  /** A coordinator that has just taken over may lack a topic that its predecessor has seen. */
+  private static final long UNKNOWN_TOPIC_MS = 30_000;
+
   private final SharePartitionKey key;
   private final int updatesPerSnapshot;
 
@@ -121,6 +126,10 @@ public final class ShareStateMachine
   private void initialize(
       InitializeShareState request, long nowMs, StateMachineOutput<ShareStateEvent> output) {
     require(request.stateEpoch() >= 0 && request.startOffset() >= ShareState.NO_OFFSET);
+    if (!knowsTopic()) {
+      throw new WireException(
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The topic of %s is not known.".formatted(key));
+    }
     Stored before = current();
     if (before != null && request.stateEpoch() < before.state().stateEpoch()) {
       throw new WireException(
@@ -246,7 +255,19 @@ public final class ShareStateMachine
 
   @Override
   public void timer(String name, long nowMs, StateMachineOutput<ShareStateEvent> output) {
-    throw new IllegalArgumentException("unknown timer " + name);
+    removeWithTopic(output);
+  }
+
+  /** The timer repeats the removal if the log refuses it. */
+  private void removeWithTopic(StateMachineOutput<ShareStateEvent> output) {
+    if (stored != null) {
+      output.append(new ShareStateRemoved(key));
+    }
+    output.schedule(UNKNOWN_TOPIC_TIMER, UNKNOWN_TOPIC_MS);
+  }
+
+  private boolean knowsTopic() {
+    return topics != null && topics.find(key.topicId()) != null;
   }
 
   @Override
@@ -296,17 +317,18 @@ public final class ShareStateMachine
     // Nothing expires.
   }
 
-  /** The state of a deleted topic is deleted, but not that of one which is not known yet. */
+  /** The state of a deleted topic is deleted at once, and that of an unknown one after a while. */
   @Override
   public void topicsChanged(
       ClusterImage image, long nowMs, StateMachineOutput<ShareStateEvent> output) {
-    TopicsImage before = topics;
-    TopicsImage next = TopicsImage.of(image);
-    topics = next;
-    boolean deleted =
-        before != null && before.find(key.topicId()) != null && next.find(key.topicId()) == null;
-    if (deleted && stored != null) {
-      output.append(new ShareStateRemoved(key));
+    boolean knewTopic = knowsTopic();
+    topics = TopicsImage.of(image);
+    if (knowsTopic()) {
+      output.cancel(UNKNOWN_TOPIC_TIMER);
+    } else if (knewTopic) {
+      removeWithTopic(output);
+    } else if (!output.isScheduled(UNKNOWN_TOPIC_TIMER)) {
+      output.schedule(UNKNOWN_TOPIC_TIMER, UNKNOWN_TOPIC_MS);
     }
   }
 

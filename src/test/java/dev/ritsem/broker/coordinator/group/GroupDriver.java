@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** One group with scripted memberships, and short methods for offset requests. */
-final class GroupDriver {
+public final class GroupDriver {
   static final OffsetSettings SETTINGS = new OffsetSettings(60_000, 10_000, 8);
 
   final FakeMembership classic = new FakeMembership(ClassicGroup.TYPE);
@@ -134,7 +134,7 @@ final class GroupDriver {
     return answer;
   }
 
-  static ClusterImage with(ClusterImage image, String topic, TopicId id) {
+  public static ClusterImage with(ClusterImage image, String topic, TopicId id) {
     BrokerId broker = new BrokerId(1);
     PartitionRegistration partition =
         PartitionRegistration.initial(List.of(broker), List.of(broker));

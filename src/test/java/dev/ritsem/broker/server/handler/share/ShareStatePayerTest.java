@@ -8,6 +8,7 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.StateMachineDriver;
+import dev.ritsem.broker.coordinator.group.GroupDriver;
 import dev.ritsem.broker.coordinator.share.DeliveryState;
 import dev.ritsem.broker.coordinator.share.ShareCoordinatorMetrics;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
@@ -17,6 +18,7 @@ import dev.ritsem.broker.coordinator.share.ShareStateMachine;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.InitializeShareState;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.WriteShareState;
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestHandler;
@@ -52,6 +54,7 @@ class ShareStatePayerTest {
   @BeforeEach
   void initialize() {
     states.on(WriteShareState.class, driver::tell);
+    driver.topics(GroupDriver.with(ClusterImage.EMPTY, "jobs", KEY.topicId()));
     driver.tell(new InitializeShareState(KEY, 0, 0, new Answer<ErrorCode>().paidBy("alice")));
   }
 

@@ -13,16 +13,17 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only member of a consumer group or a share group. Again and again it joins, waits for
- * partitions, leaves, and deletes the group. It retries whatever is refused, and reads no records.
+ * A member of a consumer group or a share group. Again and again it joins, waits for partitions,
+ * leaves, and deletes the group. It retries whatever is refused, and reads no records.
  */
 final class PassingMember implements SimulatedProducer {
   private static final int PAUSE_MS = 100;
   private static final int REBALANCE_MS = 5_000;
   private static final int JOIN = 0;
   private static final int LEAVE = -1;
-  private static final String MEMBER = "member";
 
+  private final Client client;
+  private final String memberId;
   private final Client coordinator;
   private final boolean shares;
   private final String group;
@@ -44,7 +45,9 @@ final class PassingMember implements SimulatedProducer {
 
   private record Heard(short error, @Nullable String message, int epoch, boolean hasPartitions) {}
 
-  PassingMember(Client client, boolean shares) {
+  PassingMember(Client client, String memberId, boolean shares) {
+    this.client = client;
+    this.memberId = memberId;
     this.group = shares ? "sharing" : "consuming";
     this.coordinator = client.ofCoordinator(CoordinatorType.GROUP, group);
     this.shares = shares;
@@ -57,7 +60,7 @@ final class PassingMember implements SimulatedProducer {
 
   @Override
   public void start() {
-    coordinator.afterMs(1 + coordinator.random().nextInt(PAUSE_MS), this::next);
+    client.afterMs(1 + client.random().nextInt(PAUSE_MS), this::next);
   }
 
   private void next() {
@@ -92,7 +95,7 @@ final class PassingMember implements SimulatedProducer {
     broker.send(
         new ShareGroupHeartbeatRequestData()
             .setGroupId(group)
-            .setMemberId(MEMBER)
+            .setMemberId(memberId)
             .setMemberEpoch(inEpoch)
             .setSubscribedTopicNames(topics),
         ShareGroupHeartbeatResponseData.class,
@@ -110,7 +113,7 @@ final class PassingMember implements SimulatedProducer {
     broker.send(
         new ConsumerGroupHeartbeatRequestData()
             .setGroupId(group)
-            .setMemberId(MEMBER)
+            .setMemberId(memberId)
             .setMemberEpoch(inEpoch)
             .setRebalanceTimeoutMs(REBALANCE_MS)
             .setTopicPartitions(List.of())
@@ -155,7 +158,7 @@ final class PassingMember implements SimulatedProducer {
           ErrorCode error = ErrorCode.of(response.results().iterator().next().errorCode());
           switch (error) {
             case NONE, GROUP_ID_NOT_FOUND -> proceedTo(isLastRound ? Step.DONE : Step.JOIN);
-            // An earlier request to join has arrived late.
+            // Another member is there, or an earlier request to join has arrived late.
             case NON_EMPTY_GROUP -> proceedTo(Step.LEAVE);
             default -> onFailure(error);
           }

@@ -139,12 +139,14 @@ class PressureSimulationTest {
           || cluster.scenario().operations().contains(Operator.Operation.ACCEPT_LOSS)) {
         return List.of();
       }
-      List<PassingMember> both =
+      // One member of the share group joins while the other deletes it.
+      List<PassingMember> all =
           List.of(
-              new PassingMember(client, /* shares= */ false),
-              new PassingMember(clients.get(), /* shares= */ true));
-      members.addAll(both);
-      return List.copyOf(both);
+              new PassingMember(client, "member", /* shares= */ false),
+              new PassingMember(clients.get(), "member", /* shares= */ true),
+              new PassingMember(clients.get(), "rival", /* shares= */ true));
+      members.addAll(all);
+      return List.copyOf(all);
     }
 
     /** The members have deleted their groups by now. */

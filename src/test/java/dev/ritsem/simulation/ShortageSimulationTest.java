@@ -308,6 +308,17 @@ class ShortageSimulationTest {
     @Override
     void formed(Cluster cluster) {
       selfDownings = cluster.membership()::selfDownings;
+      if (lasting != null) {
+        beginWhenInSync(cluster, lasting);
+      }
+    }
+
+    /** A topic that is created before all brokers are active has no replica to fail over to. */
+    private void beginWhenInSync(Cluster cluster, Shortage shortage) {
+      if (replicated(cluster).stream().anyMatch(one -> one.isr().size() < one.replicas().size())) {
+        cluster.scheduler().afterMs(STEP_MS, () -> beginWhenInSync(cluster, shortage));
+        return;
+      }
       BrokerId firstLeader =
           TopicsImage.of(cluster.observer().image()).all().stream()
               .flatMap(topic -> topic.partitions().stream())
@@ -315,14 +326,19 @@ class ShortageSimulationTest {
               .orElseThrow()
               .leader();
       chosen = choosesController ? cluster.controllers().get(0) : firstLeader;
-      if (lasting != null) {
-        if (lasting == Shortage.CUT) {
-          cutOff(cluster, Objects.requireNonNull(chosen).value());
-        } else if (movesController) {
-          keepMovingController(cluster);
-        }
-        awaitFailover(cluster, cluster.scheduler().nowMs() + FAILOVER_MS_MAX);
+      if (shortage == Shortage.CUT) {
+        cutOff(cluster, Objects.requireNonNull(chosen).value());
+      } else if (movesController) {
+        keepMovingController(cluster);
       }
+      awaitFailover(cluster, cluster.scheduler().nowMs() + FAILOVER_MS_MAX);
+    }
+
+    private static List<PartitionRegistration> replicated(Cluster cluster) {
+      return cluster.observer().partitions().stream()
+          .map(cluster.observer()::registration)
+          .filter(partition -> partition.replicas().size() > 1)
+          .toList();
     }
 
     private void keepMovingController(Cluster cluster) {
@@ -344,11 +360,7 @@ class ShortageSimulationTest {
 
     /** Each partition with several replicas must get another leader. */
     private void awaitFailover(Cluster cluster, long deadlineMs) {
-      List<PartitionRegistration> replicated =
-          cluster.observer().partitions().stream()
-              .map(cluster.observer()::registration)
-              .filter(partition -> partition.replicas().size() > 1)
-              .toList();
+      List<PartitionRegistration> replicated = replicated(cluster);
       long nowMs = cluster.scheduler().nowMs();
       if (replicated.stream()
           .anyMatch(one -> one.leader() == null || one.leader().equals(chosen))) {

@@ -26,8 +26,11 @@ public final class ResponseEncoder {
 
   private static final long ABORTED_TRANSACTION_BYTES = 37;
 
-  /** Short fields take up to six times their encoded size as objects, and long ones no more. */
+  /** A string takes up to twice its encoded size. */
   private static final long OBJECT_BYTES_PER_BYTE = 2;
+
+  /** An average: even an empty string or list takes about 50 bytes, and a number almost none. */
+  private static final long OBJECT_BYTES_PER_FIELD = 28;
 
   private static final short FIRST_FLEXIBLE_HEADER = 1;
   private static final int LENGTH_AND_CORRELATION_BYTES = 8;
@@ -78,11 +81,11 @@ public final class ResponseEncoder {
     return writer.finish();
   }
 
-  /** Whether {@link #bytesInMemory} is above a limit. */
+  /** Whether a response and its encoding take more than a limit, if its fields are long. */
   public static boolean exceeds(ApiMessage body, short version, long bytesMax) {
+    LongPredicate fits = size -> (1 + OBJECT_BYTES_PER_BYTE) * size <= bytesMax;
     try {
-      return bytesInMemory(body, version, size -> (1 + OBJECT_BYTES_PER_BYTE) * size <= bytesMax)
-          > bytesMax;
+      return bytesInMemory(body, version, fits, 0) > bytesMax;
     } catch (ResponseSize.NoRoomException e) {
       return true;
     }
@@ -94,6 +97,11 @@ public final class ResponseEncoder {
    * @param fits as for encoding
    */
   public static long bytesInMemory(ApiMessage body, short version, LongPredicate fits) {
+    return bytesInMemory(body, version, fits, OBJECT_BYTES_PER_FIELD);
+  }
+
+  private static long bytesInMemory(
+      ApiMessage body, short version, LongPredicate fits, long bytesPerField) {
     ResponseSize size = new ResponseSize(fits);
     body.addSize(size, new ObjectSerializationCache(), version);
     AtomicInteger inFiles = new AtomicInteger();
@@ -109,7 +117,8 @@ public final class ResponseEncoder {
     long objectBytes =
         body instanceof FetchResponseData fetch
             ? objectBytesOf(fetch)
-            : OBJECT_BYTES_PER_BYTE * (size.totalSize() - inRecords.get());
+            : OBJECT_BYTES_PER_BYTE * (size.totalSize() - inRecords.get())
+                + bytesPerField * size.fields();
     return (long) size.totalSize() - inFiles.get() + objectBytes;
   }
 
@@ -122,7 +131,7 @@ public final class ResponseEncoder {
     ResponseSize size = new ResponseSize(bytes -> OBJECT_BYTES_PER_BYTE * bytes <= bytesMax);
     try {
       part.addSize(size, new ObjectSerializationCache(), version);
-      return OBJECT_BYTES_PER_BYTE * size.totalSize();
+      return OBJECT_BYTES_PER_BYTE * size.totalSize() + OBJECT_BYTES_PER_FIELD * size.fields();
     } catch (ResponseSize.NoRoomException e) {
       return bytesMax + 1;
     }

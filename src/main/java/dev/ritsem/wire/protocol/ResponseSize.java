@@ -13,6 +13,7 @@ final class ResponseSize extends MessageSizeAccumulator {
 
   private final LongPredicate fits;
   private long allowedBytes = STEP_BYTES;
+  private long fields;
 
   /** There is no memory for a response. */
   static final class NoRoomException extends RuntimeException {
@@ -33,7 +34,13 @@ final class ResponseSize extends MessageSizeAccumulator {
   @Override
   public void addBytes(int size) {
     super.addBytes(size);
+    fields++;
     require(sizeExcludingZeroCopy());
+  }
+
+  /** The numbers, strings and arrays so far. Kafka's messages add each one by itself. */
+  long fields() {
+    return fields;
   }
 
   /** Throws unless a response of this size fits. */

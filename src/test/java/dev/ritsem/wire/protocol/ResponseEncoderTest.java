@@ -2,8 +2,15 @@ package dev.ritsem.wire.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.wire.record.RecordsSlice;
 import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.junit.jupiter.api.Test;
@@ -26,6 +33,35 @@ class ResponseEncoderTest {
 
     assertThat(ResponseEncoder.bytesInMemory(response, (short) 12, bytes -> true))
         .isGreaterThan(37L * ENTRIES);
+  }
+
+  @Test
+  void shortStringsCountAsObjects() {
+    var member =
+        new ConsumerGroupDescribeResponseData.Member()
+            .setSubscribedTopicNames(
+                IntStream.range(0, ENTRIES).mapToObj(Integer::toString).toList());
+    var group = new ConsumerGroupDescribeResponseData.DescribedGroup().setMembers(List.of(member));
+    var response = new ConsumerGroupDescribeResponseData().setGroups(List.of(group));
+    long half = RetainedHeap.of(response) / 2;
+
+    assertThat(ResponseEncoder.bytesInMemory(response, (short) 0, bytes -> true))
+        .isGreaterThan(half);
+    assertThat(ResponseEncoder.objectBytesOfPart(group, (short) 0, Integer.MAX_VALUE))
+        .isGreaterThan(half);
+  }
+
+  @Test
+  void emptyListsCountAsObjects() {
+    var topic = new DescribeTopicPartitionsResponseTopic();
+    for (int i = 0; i < ENTRIES; i++) {
+      topic.partitions().add(new DescribeTopicPartitionsResponsePartition());
+    }
+    var response = new DescribeTopicPartitionsResponseData();
+    response.topics().add(topic);
+
+    assertThat(ResponseEncoder.bytesInMemory(response, (short) 0, bytes -> true))
+        .isGreaterThan(RetainedHeap.of(response));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.handler.access;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.token.DelegationTokensImage;
 import dev.ritsem.broker.metadata.token.StoredToken;
@@ -9,6 +10,7 @@ import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
@@ -26,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class DescribeDelegationTokenHandler
     implements RequestHandler<DescribeDelegationTokenRequestData> {
   private static final short FIRST_WITH_REQUESTER = 3;
+  private static final long TOKEN_BYTES = 400;
+
+  /** What a described principal and its encoding take beyond its name. */
+  private static final long PRINCIPAL_BYTES = 150;
 
   private final ImagePublisher images;
   private final @Nullable TokenPasswords passwords;
@@ -56,15 +62,26 @@ public final class DescribeDelegationTokenHandler
                         new KafkaPrincipal(owner.principalType(), owner.principalName()).toString())
                 .collect(Collectors.toCollection(HashSet::new));
     TokenPasswords known = passwords;
-    reply.send(
-        response.setTokens(
-            DelegationTokensImage.of(images.current()).all().stream()
-                .filter(
-                    token ->
-                        owners == null || TokenAccess.principals(token).anyMatch(owners::contains))
-                .filter(token -> TokenAccess.mayDescribe(context, token))
-                .map(token -> described(token, known.of(token.id()), context.version()))
-                .toList()));
+    List<StoredToken> tokens =
+        DelegationTokensImage.of(images.current()).all().stream()
+            .filter(
+                token -> owners == null || TokenAccess.principals(token).anyMatch(owners::contains))
+            .filter(token -> TokenAccess.mayDescribe(context, token))
+            .toList();
+    reply.hold(tokens.stream().mapToLong(DescribeDelegationTokenHandler::describedBytes).sum());
+    reply.sendLazily(
+        () ->
+            response.setTokens(
+                tokens.stream()
+                    .map(token -> described(token, known.of(token.id()), context.version()))
+                    .toList()));
+  }
+
+  private static long describedBytes(StoredToken token) {
+    return TOKEN_BYTES
+        + TokenAccess.principals(token)
+            .mapToLong(name -> PRINCIPAL_BYTES + HeapSize.of(name))
+            .sum();
   }
 
   private static DescribedDelegationToken described(

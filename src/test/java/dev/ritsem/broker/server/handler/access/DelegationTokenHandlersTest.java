@@ -14,12 +14,14 @@ import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.testing.Seeds;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData.CreatableRenewers;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
@@ -96,6 +98,22 @@ class DelegationTokenHandlersTest {
     assertThat(expire(BOB, token.hmac(), -1).errorCode()).isZero();
     assertThat(renew(ALICE, token.hmac(), -1).errorCode())
         .isEqualTo(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code());
+  }
+
+  @Test
+  void aListOfTokensIsChargedBeforeItIsBuilt() {
+    for (int i = 0; i < 20; i++) {
+      create(ALICE, -1, IntStream.range(0, 100).mapToObj(Integer::toString).toArray(String[]::new));
+    }
+
+    HandlerCalls.FutureReply reply =
+        HandlerCalls.start(
+            new DescribeDelegationTokenHandler(controller.publisher(), passwords),
+            3,
+            new DescribeDelegationTokenRequestData().setOwners(null),
+            ALICE);
+
+    assertThat(reply.held()).hasValueGreaterThan(RetainedHeap.of(reply.sent().join()));
   }
 
   @Test

@@ -89,9 +89,16 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     }
   }
 
+  /**
+   * A consumer and its creator.
+   *
+   * @param owner may use it, from any address
+   * @param account has its place and its memory
+   */
   private record Entry(
       Key key,
       KafkaPrincipal owner,
+      String account,
       HttpConsumer consumer,
       ActorRef<HttpConsumerActor.Command> actor,
       SharedBudget<String>.Claim memory) {
@@ -141,39 +148,37 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
 
   private Behavior<Command> onCreate(Create create) {
     Key key = Key.of(create.call());
-    KafkaPrincipal owner = create.user().request().principal();
+    String account = create.user().account();
     try {
-      check(key, owner);
+      check(key, account);
     } catch (HttpException refusal) {
       create.replyTo().tell(Reply.of(refusal));
       return this;
     }
     HttpConsumer consumer =
         new HttpConsumer(
-            key.group(), create.options(), parts.consumers(), create.user(), claim(owner, 0));
+            key.group(), create.options(), parts.consumers(), create.user(), claim(account, 0));
     ActorRef<HttpConsumerActor.Command> actor =
         getContext()
             .spawnAnonymous(
                 HttpConsumerActor.create(
-                    new ConsumerRequests(consumer, parts),
-                    parts.threads().of(create.user().account())));
+                    new ConsumerRequests(consumer, parts), parts.threads().of(account)));
     getContext().watch(actor);
-    consumers.put(key, new Entry(key, owner, consumer, actor, claim(owner, CONSUMER_BYTES)));
-    limit.add(owner.toString());
+    KafkaPrincipal owner = create.user().request().principal();
+    consumers.put(
+        key, new Entry(key, owner, account, consumer, actor, claim(account, CONSUMER_BYTES)));
+    limit.add(account);
     timers.startSingleTimer(new Unused(key), IDLE);
     create.replyTo().tell(Reply.of(HttpReply.json(Map.of())));
     return this;
   }
 
-  private SharedBudget<String>.Claim claim(KafkaPrincipal owner, long bytes) {
+  private SharedBudget<String>.Claim claim(String account, long bytes) {
     ActorRef<Command> self = getContext().getSelf();
-    return parts
-        .memory()
-        .transients()
-        .claim(owner.toString(), bytes, () -> self.tell(new MemoryLost()));
+    return parts.memory().transients().claim(account, bytes, () -> self.tell(new MemoryLost()));
   }
 
-  private void check(Key key, KafkaPrincipal owner) {
+  private void check(Key key, String account) {
     if (key.group().length() + key.name().length() > NAME_CHARACTERS_MAX) {
       throw HttpException.badRequest(
           String.format(
@@ -181,7 +186,7 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
               "consumer and group names must not exceed %,d characters",
               NAME_CHARACTERS_MAX));
     }
-    limit.checkRoom(owner.toString());
+    limit.checkRoom(account);
     if (consumers.containsKey(key)) {
       throw new HttpException(
           CONFLICT,
@@ -260,7 +265,7 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     closeAll(entry -> entry.actor().path().equals(path));
     Closing closed = closing.remove(path);
     if (closed != null) {
-      limit.remove(closed.entry().owner().toString());
+      limit.remove(closed.entry().account());
       closed.entry().memory().release();
       // Only now, so that the client finds room for its next consumer.
       closed.replyTo().tell(Reply.noContent());

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.security.access;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -11,6 +12,12 @@ public record SomeRequest(KafkaPrincipal principal, InetAddress clientAddress)
     implements AuthorizableRequestContext {
   public SomeRequest(String user) {
     this(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user), InetAddress.getLoopbackAddress());
+  }
+
+  /** A request without a login from an IP address. */
+  public static SomeRequest anonymous(String address) {
+    return new SomeRequest(
+        KafkaPrincipal.ANONYMOUS, new InetSocketAddress(address, 0).getAddress());
   }
 
   @Override

@@ -10,16 +10,18 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.UserThreads;
+import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import dev.ritsem.testing.ManualClock;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Consumers that are deleted while their requests wait for a thread. */
+/** Who pays for consumers, also if they are deleted while their requests wait for a thread. */
 class HttpConsumersTest {
   private final ActorTestKit kit = ActorTestKit.create();
   private final MemoryBudget memory = new MemoryBudget(100_000_000);
@@ -96,18 +98,75 @@ class HttpConsumersTest {
     assertThat(status(deletion)).isEqualTo(204);
   }
 
+  @Test
+  void withoutALoginEachAddressHasItsOwnLimitThroughAnyNode() {
+    RequestAccess heavy = anonymous("10.0.0.1");
+    for (int i = 0; i < 100; i++) {
+      assertThat(status(send(CREATE, "consumer" + i, heavy))).isEqualTo(200);
+    }
+
+    assertThat(status(send(CREATE, "more", heavy))).isEqualTo(429);
+    assertThat(status(send(CREATE, "more", forwarded(heavy)))).isEqualTo(429);
+    assertThat(status(send(CREATE, "direct", anonymous("10.0.0.2")))).isEqualTo(200);
+    assertThat(status(send(CREATE, "forwarded", forwarded(anonymous("10.0.0.2"))))).isEqualTo(200);
+  }
+
+  @Test
+  void aDeletionFromAnotherAddressFreesThePlaceOfTheCreator() {
+    threadsAreFree.complete(null);
+    RequestAccess creator = anonymous("10.0.0.1");
+    for (int i = 0; i < 100; i++) {
+      assertThat(status(send(CREATE, "consumer" + i, creator))).isEqualTo(200);
+    }
+
+    assertThat(status(send(DELETE, "consumer0", user))).isEqualTo(404);
+    assertThat(status(send(DELETE, "consumer0", anonymous("10.0.0.2")))).isEqualTo(204);
+
+    assertThat(status(send(CREATE, "more", creator))).isEqualTo(200);
+  }
+
+  @Test
+  void withoutALoginTheHeaviestAddressLosesItsConsumers() {
+    threadsAreFree.complete(null);
+    RequestAccess light = anonymous("10.0.0.2");
+    assertThat(status(send(CREATE, "first", light))).isEqualTo(200);
+    long ofOne = memory.transients().used();
+    for (int i = 0; i < 10; i++) {
+      assertThat(status(send(CREATE, "consumer" + i, anonymous("10.0.0.1")))).isEqualTo(200);
+    }
+    assertThat(status(send(CREATE, "last", light))).isEqualTo(200);
+
+    memory.transients().limitTo(5 * ofOne);
+
+    assertThat(status(send(SUBSCRIPTION, "first", light))).isEqualTo(200);
+    assertThat(status(send(SUBSCRIPTION, "last", light))).isEqualTo(200);
+  }
+
+  private static RequestAccess anonymous(String address) {
+    return new RequestAccess(SomeRequest.anonymous(address), null);
+  }
+
+  private static RequestAccess forwarded(RequestAccess client) {
+    return EnvelopeUser.access(
+        EnvelopeUser.of(client).addTo(new EnvelopeRequestData()), anonymous("10.0.0.99"));
+  }
+
   private void awaitEarlierMessages() {
     assertThat(status(send(SUBSCRIPTION, "unknown"))).isEqualTo(404);
   }
 
   private TestProbe<Reply> send(ConsumerOperation operation, String name) {
+    return send(operation, name, user);
+  }
+
+  private TestProbe<Reply> send(ConsumerOperation operation, String name, RequestAccess sender) {
     TestProbe<Reply> client = kit.createTestProbe();
     ConsumerCall call = new ConsumerCall(operation, "group", name, "", 0, "");
     consumers.tell(
         operation == CREATE
             ? new HttpConsumers.Create(
-                call, ConsumerBody.parse("{}").options(), user, client.getRef())
-            : new HttpConsumers.Request(call, user, client.getRef()));
+                call, ConsumerBody.parse("{}").options(), sender, client.getRef())
+            : new HttpConsumers.Request(call, sender, client.getRef()));
     return client;
   }
 

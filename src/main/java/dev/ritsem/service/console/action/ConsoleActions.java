@@ -209,7 +209,7 @@ public final class ConsoleActions {
     String text = change.text();
     if (change.kind().equals(RecordActions.KIND)
         || !user.allowsQuietlyOnCluster(AclOperation.ALTER)) {
-      int entry = listed.next(user.request().principal().getName(), change.kind(), nowMs);
+      int entry = listed.next(user, change.kind(), nowMs);
       if (entry > ListedActions.PER_HOUR_MAX) {
         return CompletableFuture.completedFuture(null);
       }

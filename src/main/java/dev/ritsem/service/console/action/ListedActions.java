@@ -1,6 +1,7 @@
 package dev.ritsem.service.console.action;
 
 import dev.ritsem.base.limit.LruCache;
+import dev.ritsem.broker.security.access.RequestAccess;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -15,14 +16,14 @@ final class ListedActions {
 
   private static final int USERS_MAX = 1_000;
 
-  private record Source(String user, String kind, long hour) {}
+  private record Source(String account, String kind, long hour) {}
 
   /** The users who have acted last. */
   private final LruCache<Source, AtomicInteger> users = new LruCache<>(USERS_MAX);
 
   /** The number of the next entry of a user and kind in this hour, from 1 on. */
-  int next(String user, String kind, long nowMs) {
-    Source source = new Source(user, kind, TimeUnit.MILLISECONDS.toHours(nowMs));
+  int next(RequestAccess user, String kind, long nowMs) {
+    Source source = new Source(user.account(), kind, TimeUnit.MILLISECONDS.toHours(nowMs));
     return users.findOrAdd(source, AtomicInteger::new).incrementAndGet();
   }
 }

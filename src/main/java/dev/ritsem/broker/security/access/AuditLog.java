@@ -27,8 +27,11 @@ final class AuditLog {
   /** Users with a limit of their own; with more, all limits begin anew. */
   private static final int USERS_MAX = 10_000;
 
+  /** The limits that addresses without a login are spread over: one client can have thousands. */
+  private static final int ANONYMOUS_LIMITS = 16;
+
   private final Clock clock;
-  private final Map<KafkaPrincipal, BoundedLog> denials = new ConcurrentHashMap<>();
+  private final Map<String, BoundedLog> denials = new ConcurrentHashMap<>();
 
   AuditLog(Clock clock) {
     this.clock = clock;
@@ -44,11 +47,18 @@ final class AuditLog {
         denials.clear();
       }
       denials
-          .computeIfAbsent(request.principal(), first -> new BoundedLog(log, clock))
+          .computeIfAbsent(limitOf(request), first -> new BoundedLog(log, clock))
           .info(() -> line(request, action, decision));
     } else {
       log.atLevel(level).log(line(request, action, decision));
     }
+  }
+
+  private static String limitOf(AuthorizableRequestContext request) {
+    String account = RequestAccess.accountOf(request);
+    return request.principal().equals(KafkaPrincipal.ANONYMOUS)
+        ? String.valueOf(Math.floorMod(account.hashCode(), ANONYMOUS_LIMITS))
+        : account;
   }
 
   private static Level level(Action action, boolean allowed) {

@@ -228,6 +228,34 @@ class AclAuthorizerTest {
     assertThat(lines).hasSize(10).allMatch(line -> line.getFormattedMessage().length() < 1_000);
   }
 
+  @Test
+  void withoutALoginTheDenialsOfOneAddressDoNotHideThoseOfAnother() {
+    List<ILoggingEvent> lines =
+        logged(
+            () -> {
+              IntStream.range(0, 100).forEach(i -> denyAnonymous("10.0.0.1"));
+              denyAnonymous("10.0.0.2");
+            });
+
+    assertThat(lines).hasSize(11);
+    assertThat(lines.get(10).getFormattedMessage()).contains("client=10.0.0.2");
+  }
+
+  @Test
+  void manyAddressesWithoutALoginCannotFloodTheAuditLog() {
+    List<ILoggingEvent> lines =
+        logged(
+            () ->
+                IntStream.range(0, 20_000)
+                    .forEach(i -> denyAnonymous("10.0." + (i / 256) + "." + (i % 256))));
+
+    assertThat(lines).hasSizeLessThanOrEqualTo(160);
+  }
+
+  private void denyAnonymous(String address) {
+    assertThat(allows(SomeRequest.anonymous(address), AclOperation.WRITE, "t")).isFalse();
+  }
+
   private static List<ILoggingEvent> logged(Runnable decisions) {
     Logger logger = (Logger) LoggerFactory.getLogger("kafka.authorizer.logger");
     ListAppender<ILoggingEvent> lines = new ListAppender<>();

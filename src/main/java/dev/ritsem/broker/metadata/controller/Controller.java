@@ -34,11 +34,6 @@ public interface Controller {
     return this;
   }
 
-  /** The same for an administrator, who needs no account. */
-  default Controller onBehalfOf(String client) {
-    return onBehalfOf(client, client);
-  }
-
   /** The same for a node's own reports, which no limit on clients applies to. */
   default Controller onBehalfOfNode(BrokerId node) {
     return this;

@@ -84,7 +84,7 @@ public final class BalanceFeature implements Feature {
             RitsemCalls.CONTROL_BALANCER,
             (command, caller) ->
                 node.controller()
-                    .onBehalfOf(caller.client())
+                    .onBehalfOf(caller.client(), caller.account())
                     .ask(ControlBalancer.of(command))
                     .thenApply(state -> new RitsemCalls.Empty()));
   }

@@ -273,7 +273,7 @@ class ControllerActorTest {
     CompletableFuture<Integer> allSent = new CompletableFuture<>();
     Controller controller = busyUntil(allSent);
     List<CompletionStage<Long>> ofClient =
-        Stream.generate(() -> controller.onBehalfOf("eve").ask(new ReserveProducerIds()))
+        Stream.generate(() -> controller.onBehalfOf("eve", "eve").ask(new ReserveProducerIds()))
             .limit(50)
             .toList();
     CompletionStage<Long> own = controller.ask(new ReserveProducerIds());
@@ -296,7 +296,7 @@ class ControllerActorTest {
     for (int i = 0; i < 50; i++) {
       ofEve.add(controller.onBehalfOf("eve " + i, "eve").ask(new ReserveProducerIds()));
     }
-    CompletionStage<Long> ofBob = controller.onBehalfOf("bob").ask(new ReserveProducerIds());
+    CompletionStage<Long> ofBob = controller.onBehalfOf("bob", "bob").ask(new ReserveProducerIds());
     allSent.complete(1);
 
     assertThat(answer(ofBob)).isLessThanOrEqualTo(3_000);
@@ -327,8 +327,10 @@ class ControllerActorTest {
             ClusterFixture.settings(),
             new ControllerCore(List.of(control)),
             publisher);
-    Controller one = new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve");
-    Controller other = new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve");
+    Controller one =
+        new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve", "eve");
+    Controller other =
+        new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve", "eve");
     Huge huge = new Huge("x".repeat(9_000_000));
     var unused = one.ask(new Slow());
     answer(busy);
@@ -366,19 +368,20 @@ class ControllerActorTest {
     ControllerCore core = new ControllerCore(List.of(control)).withPolicies(slow);
     ActorRef<ControllerActor.Command> actor =
         spawnIn(deployment(), ClusterFixture.settings(), core, publisher);
-    Controller one = new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve");
+    Controller one =
+        new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve", "eve");
     Controller other = new ControllerProxy(actor, actors.system(), publisher);
     Huge huge = new Huge("x".repeat(9_000_000));
     CompletionStage<Integer> first = one.ask(huge);
     assertThat(asked.tryAcquire(ANSWER_MAX_S, TimeUnit.SECONDS)).isTrue();
 
-    CompletionStage<Integer> second = other.onBehalfOf("eve").ask(huge);
-    assertThat(answer(other.onBehalfOf("bob").ask(new Slow()))).isEqualTo(1);
+    CompletionStage<Integer> second = other.onBehalfOf("eve", "eve").ask(huge);
+    assertThat(answer(other.onBehalfOf("bob", "bob").ask(new Slow()))).isEqualTo(1);
     verdicts.complete(Map.of(check, Optional.empty()));
 
     assertThat(answer(first)).isEqualTo(1);
     assertRefused(ErrorCode.THROTTLING_QUOTA_EXCEEDED, second);
-    assertThat(answer(other.onBehalfOf("eve").ask(huge))).isEqualTo(1);
+    assertThat(answer(other.onBehalfOf("eve", "eve").ask(huge))).isEqualTo(1);
   }
 
   private record Huge(String text) implements ControllerRequest<Integer> {}
@@ -387,7 +390,7 @@ class ControllerActorTest {
   void aClientsRequestAboveTheLimitsIsNotSent() {
     Controller client =
         new ControllerProxy(actors.system().ignoreRef(), actors.system(), publisher)
-            .onBehalfOf("eve");
+            .onBehalfOf("eve", "eve");
     String text = "1".repeat(RequestLimits.TEXT_CHARS_MAX);
     List<ConfigOperation> operations = List.of(ConfigOperation.set("retention.ms", text));
     List<ControllerRequest<?>> requests =
@@ -426,9 +429,10 @@ class ControllerActorTest {
     registerNode(controller);
 
     journal.failNextPersisted(ControllerActor.PERSISTENCE_ID.id());
-    var unused = create(controller.onBehalfOf("eve"), "b");
+    var unused = create(controller.onBehalfOf("eve", "eve"), "b");
 
-    assertThat(answer(create(controller.onBehalfOf("bob"), "c"))).allMatch(TopicResult::succeeded);
+    assertThat(answer(create(controller.onBehalfOf("bob", "bob"), "c")))
+        .allMatch(TopicResult::succeeded);
   }
 
   /** Akka cancels the timers of a persistent actor when its journal fails. */
@@ -519,7 +523,7 @@ class ControllerActorTest {
     ActorRef<ControllerActor.Command> unresponsive =
         actors.kit().createTestProbe(ControllerActor.Command.class).ref();
     Controller client =
-        new ControllerProxy(unresponsive, actors.system(), publisher).onBehalfOf("eve");
+        new ControllerProxy(unresponsive, actors.system(), publisher).onBehalfOf("eve", "eve");
     CreateTopics request = new CreateTopics(List.of(NewTopic.withDefaults("a")), false);
     var abandoned =
         Stream.generate(() -> client.ask(request, Duration.ofMillis(1)))

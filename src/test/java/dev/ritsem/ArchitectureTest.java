@@ -47,6 +47,7 @@ class ArchitectureTest {
   @ArchTest static final ArchTests concurrency = ArchTests.in(ConcurrencyRules.class);
   @ArchTest static final ArchTests failures = ArchTests.in(FailureRules.class);
   @ArchTest static final ArchTests removal = ArchTests.in(RemovalRules.class);
+  @ArchTest static final ArchTests accounts = ArchTests.in(AccountRules.class);
   @ArchTest static final ArchTests hash_keys = ArchTests.in(HashKeyRules.class);
   @ArchTest static final ArchTests keyed_collections = ArchTests.in(KeyedCollectionRules.class);
 

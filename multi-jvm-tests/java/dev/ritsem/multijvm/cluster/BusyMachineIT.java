@@ -41,7 +41,7 @@ class BusyMachineIT {
       String profile, OtherWork.Session session, @TempDir Path directory) {
     cluster.with(NodeOptions.defaults().with("ritsem.cluster.profile", profile)).start(directory);
     try (AuditedTopic topic = AuditedTopic.start(cluster, "busy-" + profile)) {
-      long fencedBefore = said("is fenced");
+      long fencedBefore = said("Fencing broker");
       topic.watchGaps();
       try (OtherWork work = OtherWork.start(PROGRAMS_PER_PROCESSOR, session)) {
         work.lastFor(BUSY);
@@ -50,7 +50,11 @@ class BusyMachineIT {
       topic.reportGaps("busy machine, profile " + profile + ", session " + session, ALL);
       System.out.printf(
           "BUSY %s, %s: %d brokers fenced, %d leases lapsed, %d nodes shut out%n",
-          profile, session, said("is fenced") - fencedBefore, said("Lease expired"), shutOut());
+          profile,
+          session,
+          said("Fencing broker") - fencedBefore,
+          said("Lease expired"),
+          shutOut());
       AuditedTopic.awaitAllInSync(cluster, topic.name());
       topic.audit();
       assertThat(shutOut()).as("nodes that were shut out").isZero();

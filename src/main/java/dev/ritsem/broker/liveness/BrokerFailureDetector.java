@@ -233,7 +233,7 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
       getContext()
           .getLog()
           .warn(
-              "Broker {} (epoch {}) is fenced: {}",
+              "Fencing broker {} (epoch {}): {}",
               fence.broker(),
               fence.brokerEpoch(),
               fence.reason());

@@ -80,7 +80,12 @@ public final class LogIntegrity {
     this.hasOutdatedSegment = loaded.hasOutdatedSegment();
     this.latest = state.manifest();
     this.mark = loaded.manifestMark();
-    if (state.isEndUnknown() || loaded.hasDoubtfulEnd()) {
+    if (state.hadRecordsAfterDeletion() && loaded.logEndOffset() == loaded.logStartOffset()) {
+      // Without a batch, only this epoch shows an election which longer logs continue this one.
+      doubtEnd(state.firstEpoch());
+    } else if (state.isEndUnknown()) {
+      doubtEnd(state.manifest().requiredEpoch());
+    } else if (loaded.hasDoubtfulEnd()) {
       doubtEnd();
     }
     this.awaitsVerification = state.manifest().isLost();
@@ -129,8 +134,12 @@ public final class LogIntegrity {
    * the other replicas.
    */
   public void doubtEnd() {
+    doubtEnd(0);
+  }
+
+  private void doubtEnd(int lostEpochMin) {
     if (!isShort()) {
-      requireEnd(LogManifest.UNKNOWN_END, 0);
+      requireEnd(LogManifest.UNKNOWN_END, lostEpochMin);
     }
   }
 

@@ -16,7 +16,7 @@ import java.util.List;
  * @param requiredEnd of a short log: the end offset that it has had, or {@link #UNKNOWN_END};
  *     otherwise 0
  * @param requiredEpoch the last record that a short log has lost had this leader epoch or a later
- *     one; otherwise 0
+ *     one, and so had all if their end is unknown; otherwise 0
  * @param epochs the leader epochs with records, each with its first offset. Unlike the rest, they
  *     include unflushed records, whose headers nothing else could confirm
  * @param segments those that end after the local start offset, oldest first

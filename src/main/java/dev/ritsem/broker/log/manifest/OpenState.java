@@ -91,6 +91,16 @@ public record OpenState(
         : Math.max(0, LeaderEpochs.ofStarts(manifest.epochs()).epochAt(requiredEnd() - 1));
   }
 
+  /** Whether the journal knows of records, flushed or not, that followed deleted ones. */
+  public boolean hadRecordsAfterDeletion() {
+    return logStartOffset > 0 && !manifest.epochs().isEmpty();
+  }
+
+  /** The record at the log start offset had this leader epoch or a later one. */
+  public int firstEpoch() {
+    return Math.max(0, LeaderEpochs.ofStarts(manifest.epochs()).epochAt(logStartOffset));
+  }
+
   /** Whether the log may have had records beyond {@link #requiredEnd}. */
   public boolean isEndUnknown() {
     return manifest.requiredEnd() == LogManifest.UNKNOWN_END;

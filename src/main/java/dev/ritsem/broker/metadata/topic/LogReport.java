@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *     first
  * @param requiredEnd the end offset that the log is known to have had; {@code Long.MAX_VALUE} if
  *     the replica cannot tell whether it has lost records
- * @param requiredEpoch the last record that the log has lost had this leader epoch or a later one
+ * @param requiredEpoch the last record that the log has lost had this leader epoch or a later one,
+ *     and so had all if their end is unknown
  * @param damaged the offsets before the end that cannot be read
  * @param diverged committed offsets that the leader does not have; the replica refuses to truncate
  *     them
@@ -126,6 +127,15 @@ public record LogReport(
                         && start.offset() < other.requiredEnd)
         && !epochs.isEmpty()
         && epochs.get(0).offset() < other.requiredEnd;
+  }
+
+  /** Whether the log may have records that another one has lost at its end. */
+  boolean mayHaveRecordsLostBy(LogReport other) {
+    int epochThere = other.requiredEpoch;
+    for (OffsetAndEpoch start : epochs) {
+      epochThere = start.offset() <= other.endOffset ? start.leaderEpoch() : epochThere;
+    }
+    return other.lostEnd() != null || (other.isShort() && epochThere >= other.requiredEpoch);
   }
 
   /** Whether the log has records of a leader epoch, or may have lost some. */

@@ -90,7 +90,7 @@ final class LogSelection {
     // A log whose records are all deleted has no epoch that could expose another history.
     boolean isComparable =
         !candidate.epochs().isEmpty()
-            || candidate.isShort()
+            || report.mayHaveRecordsLostBy(candidate)
             || report.highWatermark() >= candidate.endOffset();
     return isComparable
         && (report.continues(candidate)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.ritsem.base.OffsetAndEpoch;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.broker.log.LogFixture;
 import dev.ritsem.broker.log.TestBatches;
@@ -134,6 +135,30 @@ class LogLoaderTest extends LogFixture {
 
     disk.undoUnforcedNames();
     assertThat(disk.exists(file(END, LogFileNames.PRODUCER_SNAPSHOT))).isFalse();
+  }
+
+  /** No batch is left whose epoch could show an election that a longer log continues this one. */
+  @Test
+  void aLogThatHasLostAllRecordsAfterItsStartStaysShortWithTheirEpoch() {
+    long start = END + 1;
+    List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(start, 3));
+    LogManifest journaled =
+        new LogManifest(start, start, 0, 0, epochs, List.of(), List.of(), LogManifest.NO_REPLAY);
+
+    for (int crash = 0; crash < 2; crash++) {
+      crashAndOpen(new OpenState(false, 0, start, 0).with(journaled, 3));
+
+      assertThat(log.integrity().requiredEnd()).isEqualTo(LogManifest.UNKNOWN_END);
+      assertThat(log.integrity().requiredEpoch()).isEqualTo(3);
+      journaled = log.integrity().manifest();
+    }
+  }
+
+  @Test
+  void aLogWhoseRecordsWereAllDeletedIsNotShort() {
+    crashAndOpen(new OpenState(false, 0, END, 0).with(LogManifest.startingAt(END), 3));
+
+    assertThat(log.integrity().isShort()).isFalse();
   }
 
   @Test

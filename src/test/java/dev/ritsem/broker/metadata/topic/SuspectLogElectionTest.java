@@ -93,6 +93,31 @@ class SuspectLogElectionTest extends ElectionFixture {
         .contains(wins ? stopped : emptied);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true", "3, true"})
+  void aLogReplacesOneThatHasLostAllRecordsUnlessItsOwnAreOlder(int epoch, boolean wins) {
+    LogReport emptied =
+        new LogReport(
+            new BrokerId(0),
+            1,
+            6,
+            64,
+            64,
+            64,
+            List.of(),
+            Long.MAX_VALUE,
+            2,
+            List.of(),
+            null,
+            false);
+    List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 0), new OffsetAndEpoch(64, epoch));
+    LogReport stopped =
+        new LogReport(new BrokerId(1), 1, 6, 0, 0, 74, epochs, 0, 0, List.of(), null, false);
+
+    assertThat(LogSelection.best(List.of(emptied, stopped), List.of(emptied.broker()), 0))
+        .contains(wins ? stopped : emptied);
+  }
+
   @Test
   void aCandidateFromABackupLosesToCommittedRecordsOfANewerEpoch() {
     LogReport restored = logWithEpochs(0, 100, new OffsetAndEpoch(0, 3));

@@ -88,7 +88,27 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
             found ->
                 found.groups().stream()
                     .findFirst()
-                    .orElseThrow(() -> HttpException.notFound("group " + name)));
+                    .orElseThrow(() -> notListed(name, found.missing())));
+  }
+
+  private static HttpException notListed(String group, List<String> missing) {
+    return missing.isEmpty()
+        ? HttpException.notFound("group " + group)
+        : new HttpException(
+            UNAVAILABLE,
+            "group %s may exist, but could not be looked up: %s"
+                .formatted(group, String.join("; ", missing)));
+  }
+
+  /** The partitions of a group. Refuses with 503 if its offsets could not be read. */
+  private static List<PartitionLag> partitions(GroupLag group) {
+    if (group.partitions().isEmpty() && group.unknown() != null) {
+      throw new HttpException(
+          UNAVAILABLE,
+          "the offsets of group %s could not be read: %s"
+              .formatted(group.group(), group.unknown()));
+    }
+    return group.partitions();
   }
 
   /**
@@ -115,7 +135,7 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
                 Entities.list(
                     "KafkaConsumerLag",
                     self,
-                    group.partitions().stream()
+                    partitions(group).stream()
                         .filter(
                             one ->
                                 call.access()

@@ -88,8 +88,14 @@ public final class ConnectorReader {
     beginAnewWith(topic);
     return reader
         .offsets(state, ClusterState.partitionsOf(List.of(topic)), ClusterReader.START)
-        .thenCompose(starts -> read(state, topic, starts))
-        .thenApply(done -> result(""))
+        .thenCompose(starts -> read(state, topic, starts).thenApply(done -> starts.size()))
+        .thenApply(
+            read ->
+                result(
+                    read == topic.partitions().size()
+                        ? ""
+                        : "failed connectors: some partitions of %s could not be read"
+                            .formatted(TOPIC)))
         .exceptionally(
             failure -> result("failed connectors: " + CompletionCause.of(failure).getMessage()));
   }

@@ -10,9 +10,11 @@ import dev.ritsem.client.internal.connect.ConnectRest;
 import dev.ritsem.client.internal.connect.ConnectRestException;
 import dev.ritsem.client.internal.connect.Secrets;
 import dev.ritsem.client.internal.diagnostics.ConnectorStatus;
+import dev.ritsem.client.internal.diagnostics.Connectors;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.HttpURLConnection;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.List;
 import java.util.Map;
@@ -170,16 +172,22 @@ final class ConnectorActions {
   }
 
   private static CompletionStage<ConnectorStatus> find(UserCluster cluster, String name) {
-    return cluster
-        .parts()
-        .connectors()
-        .get()
-        .thenApply(
-            known ->
-                known.connectors().stream()
-                    .filter(one -> one.name().equals(name))
-                    .findFirst()
-                    .orElseThrow(() -> HttpException.notFound("connector " + name)));
+    return cluster.parts().connectors().get().thenApply(known -> require(known, name));
+  }
+
+  /** A connector of the reading. Refuses with 404, or with 503 if the reading lacks connectors. */
+  static ConnectorStatus require(Connectors known, String name) {
+    return known.connectors().stream()
+        .filter(one -> one.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                known.missing().isEmpty()
+                    ? HttpException.notFound("connector " + name)
+                    : new HttpException(
+                        HttpURLConnection.HTTP_UNAVAILABLE,
+                        "connector %s may exist, but is not among those that could be read (%s)"
+                            .formatted(name, known.missing())));
   }
 
   /**

@@ -1,7 +1,10 @@
 package dev.ritsem.service.console.action;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.client.internal.diagnostics.Connectors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +14,14 @@ import org.junit.jupiter.api.Test;
 
 class ConnectorActionsTest {
   private final List<Runnable> queue = new ArrayList<>();
+
+  @Test
+  void aConnectorIsOnlyNotFoundInACompleteReading() {
+    assertThatThrownBy(() -> ConnectorActions.require(Connectors.NONE, "sink"))
+        .isInstanceOfSatisfying(HttpException.class, e -> assertThat(e.status()).isEqualTo(404));
+    assertThatThrownBy(() -> ConnectorActions.require(new Connectors(List.of(), "down"), "sink"))
+        .isInstanceOfSatisfying(HttpException.class, e -> assertThat(e.status()).isEqualTo(503));
+  }
 
   @Test
   void aRequestThatTimesOutInTheQueueIsNeverSent() {

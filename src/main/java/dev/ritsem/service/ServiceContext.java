@@ -74,11 +74,19 @@ public interface ServiceContext {
 
   /**
    * The read-only diagnostics, with the permissions of this node. The service must filter the
-   * results for its user.
+   * results for its user, and share each reading among all requests: it takes no user's turns.
    *
    * @param threads process the responses, so that no event loop does
    */
   ClusterMonitor newMonitor(Executor threads);
+
+  /**
+   * The diagnostics for one request, with the permissions and in the turns of its user. Only logs
+   * are read with the permissions of this node, so the service must not show their records.
+   *
+   * @param turns of that user; process the responses
+   */
+  ClusterMonitor monitorOf(RequestAccess user, String clientId, Executor turns);
 
   /** Decodes records with the schemas that a user may read. */
   SchemaDecoder schemasOf(RequestAccess user);

@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest;
 
 import dev.ritsem.base.ShellWords;
+import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -13,11 +14,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The groups of consumers with their lag, as REST Proxy v3 has them. */
-record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
+/**
+ * The groups of consumers with their lag, as REST Proxy v3 has them.
+ *
+ * @param monitor lists the groups for all users; a single group is read as its user
+ * @param turns the threads of each user
+ */
+record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String, Executor> turns) {
   private static final String GROUPS = ClusterRoutes.CLUSTER + "/consumer-groups";
   private static final int UNAVAILABLE = 503;
 
@@ -54,9 +62,8 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
 
   private CompletionStage<HttpReply> groups(HttpCall call, String prefix) {
     return monitor
-        .state()
-        .thenCompose(state -> monitor.groupNames(state, group -> mayDescribe(call, group)))
-        .thenApply(
+        .groupNames(group -> mayDescribe(call, group))
+        .thenApplyAsync(
             names -> {
               if (!names.missing().isEmpty()) {
                 throw new HttpException(
@@ -72,7 +79,8 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
                   url(call, prefix),
                   shown,
                   group -> describe(call, prefix, group, Map.of()));
-            });
+            },
+            turns.apply(call.owner()));
   }
 
   private CompletionStage<GroupLag> group(HttpCall call) {
@@ -81,9 +89,13 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor) {
       throw HttpException.missingPermission(
           call.access(), "Describe", "group", ShellWords.option("--group", name));
     }
-    return monitor
-        .state()
-        .thenCompose(state -> monitor.groupLag(state, name))
+    if (cluster.node().metadata().topic(SystemTopics.CONSUMER_OFFSETS) == null) {
+      throw HttpException.notFound("group " + name);
+    }
+    return cluster
+        .node()
+        .monitorOf(call.access(), RestService.CLIENT_ID, turns.apply(call.owner()))
+        .groupLag(name)
         .thenApply(
             found ->
                 found.groups().stream()

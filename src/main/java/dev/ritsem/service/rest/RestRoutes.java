@@ -55,10 +55,16 @@ final class RestRoutes {
     UserQuotas quotas = new UserQuotas(node);
     this.topicTurns = new UserTurns();
     // A reading of the lag inflates batches, which is no quick step.
-    Executor lagThreads = IdleThreads.of("ritsem-rest-lag", LAG_THREADS);
+    UserThreads lagThreads =
+        new UserThreads(
+            IdleThreads.of("ritsem-rest-lag", LAG_THREADS),
+            LAG_THREADS,
+            () -> node.clock().threadCpuNanos());
     this.lagTurns = new UserTurns();
     this.cluster = new ClusterRoutes(node);
-    this.lags = new LagRoutes(cluster, node.newMonitor(lagThreads));
+    this.lags =
+        new LagRoutes(
+            cluster, node.newMonitor(IdleThreads.of("ritsem-rest-groups", 1)), lagThreads::of);
     this.reader =
         new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata(), node.memory());
     this.follow =

@@ -39,9 +39,13 @@ public final class RequestDecoder {
 
   private static final byte[] NO_CLIENT_ID = new byte[0];
 
-  /** In these, a broker's tagged field can name the user who pays, or ask for expired records. */
+  /**
+   * In these, a broker's tagged field can name the user who pays or a single group, or ask for
+   * expired records.
+   */
   private static final Set<ApiKeys> WITH_BROKER_TAGS =
       EnumSet.of(
+          ApiKeys.LIST_GROUPS,
           ApiKeys.PRODUCE,
           ApiKeys.FETCH,
           ApiKeys.LIST_OFFSETS,

@@ -60,6 +60,12 @@ public record ClusterQueries(ClusterClient cluster) {
         new ListGroupsRequestData()
             .setStatesFilter(states.stream().map(GroupState::toString).sorted().toList())
             .setTypesFilter(types.stream().map(GroupType::toString).sorted().toList());
+    return groupsAt(broker, request);
+  }
+
+  /** The groups that a broker lists for a request. */
+  public CompletionStage<List<ListedGroup>> groupsAt(
+      BrokerId broker, ListGroupsRequestData request) {
     return cluster
         .at(broker, ApiKeys.LIST_GROUPS, request, ListGroupsResponseData.class)
         .thenApply(

@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.http.HttpCall;
@@ -12,33 +13,131 @@ import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.FaultyCluster;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.LocalMetadata;
+import dev.ritsem.wire.routing.OnlyGroupTag;
+import dev.ritsem.wire.routing.TopicLeaders;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LagRoutesTest {
+  private static final int LIST = 0;
   private static final int GROUP = 1;
   private static final int LAGS = 2;
 
   private final FaultyCluster cluster = new FaultyCluster();
   private final Set<ApiKeys> failing = EnumSet.noneOf(ApiKeys.class);
-  private final BrokerClient brokers =
-      (broker, api, request, version) ->
-          failing.contains(api)
-              ? CompletableFuture.failedFuture(new DisconnectException())
-              : cluster.send(broker, api, request, version);
+  private final List<ApiKeys> ofNode = new ArrayList<>();
+  private final List<ApiMessage> ofUser = new ArrayList<>();
+
+  /** The node's own listings respond when this completes. */
+  private CompletableFuture<Boolean> listing = CompletableFuture.completedFuture(true);
+
+  private final ClusterMonitor nodeMonitor =
+      monitor(
+          (broker, api, request, version) -> {
+            ofNode.add(api);
+            CompletionStage<ApiMessage> response = send(broker, api, request);
+            return api == ApiKeys.LIST_GROUPS ? listing.thenCompose(go -> response) : response;
+          });
+  private final ClusterMonitor userMonitor =
+      monitor(
+          (broker, api, request, version) -> {
+            ofUser.add(request);
+            return send(broker, api, request);
+          });
+  private boolean hasOffsetsTopic = true;
+  private final LocalMetadata metadata =
+      proxy(
+          LocalMetadata.class,
+          method ->
+              hasOffsetsTopic ? new TopicLeaders("offsets", Uuid.ONE_UUID, 0, i -> null) : null);
   private final ServiceContext node =
-      (ServiceContext)
-          Proxy.newProxyInstance(
-              getClass().getClassLoader(),
-              new Class<?>[] {ServiceContext.class},
-              (self, method, arguments) -> "c");
-  private final LagRoutes routes = new LagRoutes(new ClusterRoutes(node), monitor(brokers));
+      proxy(
+          ServiceContext.class,
+          method ->
+              switch (method) {
+                case "monitorOf" -> userMonitor;
+                case "metadata" -> metadata;
+                default -> "c";
+              });
+  private final LagRoutes routes =
+      new LagRoutes(new ClusterRoutes(node), nodeMonitor, user -> Runnable::run);
+
+  @Test
+  void listsShareAListingThatBeginsAfterThem() {
+    CompletableFuture<Boolean> first = new CompletableFuture<>();
+    listing = first;
+    CompletableFuture<Integer> early = status(LIST, "");
+    List<CompletableFuture<Integer>> later =
+        Stream.generate(() -> status(LIST, "")).limit(100).toList();
+    assertThat(Collections.frequency(ofNode, ApiKeys.LIST_GROUPS)).as("one per node").isEqualTo(3);
+
+    listing = new CompletableFuture<>();
+    first.complete(true);
+    assertThat(early).isCompletedWithValue(200);
+    assertThat(later).noneMatch(CompletableFuture::isDone);
+
+    listing.complete(true);
+    assertThat(later).allSatisfy(status -> assertThat(status).isCompletedWithValue(200));
+    assertThat(Collections.frequency(ofNode, ApiKeys.LIST_GROUPS)).isEqualTo(6);
+    assertThat(Collections.frequency(ofNode, ApiKeys.METADATA)).isEqualTo(2);
+  }
+
+  @Test
+  void aFailedListingDoesNotFailTheNext() {
+    for (ApiKeys api : List.of(ApiKeys.METADATA, ApiKeys.LIST_GROUPS)) {
+      failing.add(api);
+      assertThat(status(LIST, "")).isCompletedWithValue(503);
+      failing.clear();
+      assertThat(status(LIST, "")).isCompletedWithValue(200);
+    }
+  }
+
+  @Test
+  void oneGroupIsReadAsItsUserAndWithoutOtherGroupsOrTopics() {
+    assertThat(status(LAGS, "billing")).isCompletedWithValue(200);
+
+    assertThat(ofNode).isEmpty();
+    assertThat(ofUser)
+        .filteredOn(ListGroupsRequestData.class::isInstance)
+        .map(request -> OnlyGroupTag.in((ListGroupsRequestData) request))
+        .containsExactly(Optional.of("billing"));
+    assertThat(ofUser)
+        .filteredOn(MetadataRequestData.class::isInstance)
+        .flatMap(request -> ((MetadataRequestData) request).topics())
+        .containsExactly(new MetadataRequestTopic().setName("orders"));
+  }
+
+  /** To look for a coordinator would create the topic. */
+  @Test
+  void thereIsNoGroupWithoutTheOffsetsTopic() {
+    hasOffsetsTopic = false;
+
+    assertThatThrownBy(() -> status(GROUP, "billing")).hasMessageContaining("billing");
+    assertThat(ofUser).isEmpty();
+  }
 
   @Test
   void aGroupIsOnlyNotFoundIfItsCoordinatorSaysSo() {
@@ -59,6 +158,26 @@ class LagRoutesTest {
 
     assertThat(status(LAGS, "billing")).isCompletedWithValue(503);
     assertThat(status(GROUP, "billing")).isCompletedWithValue(200);
+  }
+
+  private CompletionStage<ApiMessage> send(BrokerId broker, ApiKeys api, ApiMessage request) {
+    if (failing.contains(api)) {
+      return CompletableFuture.failedFuture(new DisconnectException());
+    }
+    if (request instanceof FindCoordinatorRequestData find) {
+      Coordinator found = new Coordinator().setKey(find.coordinatorKeys().get(0)).setNodeId(2);
+      return CompletableFuture.completedFuture(
+          new FindCoordinatorResponseData().setCoordinators(List.of(found)));
+    }
+    return cluster.send(broker, api, request);
+  }
+
+  private static <T> T proxy(Class<T> type, Function<String, @Nullable Object> result) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (self, method, arguments) -> result.apply(method.getName())));
   }
 
   private static ClusterMonitor monitor(BrokerClient brokers) {

@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest;
 
 import static dev.ritsem.testing.Patience.await;
+import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,8 +18,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -68,6 +71,39 @@ class RestConsumersTest {
     post(two + "/subscription", "{\"topic_pattern\":\"ord.*\"}");
     assertThat(read(two, 5)).containsExactlyInAnyOrderElementsOf(values(10, 15));
     rest.delete(next(), two);
+  }
+
+  @Test
+  void everyNodeServesTheLagOfGroupsOfEachKind() throws Exception {
+    rest.cluster().createTopic("late", 3, 3, Map.of());
+    write("late", 0, 30);
+    TopicPartition partition = new TopicPartition("late", 0);
+    Properties client = new Properties();
+    client.put("bootstrap.servers", rest.cluster().bootstrapServers());
+    try (AdminClient admin = AdminClient.create(client)) {
+      admin
+          .alterConsumerGroupOffsets("late-readers", Map.of(partition, new OffsetAndMetadata(4)))
+          .all()
+          .get();
+      admin.alterShareGroupOffsets("late-sharers", Map.of(partition, 4L)).all().get();
+    }
+    String groups =
+        "/v3/clusters/%s/consumer-groups"
+            .formatted(JSON.readTree(get("/v3/clusters").body()).at("/data/0/cluster_id").asText());
+
+    for (int node = 0; node < 3; node++) {
+      int asked = node;
+      awaitAsserted(
+          () -> {
+            assertThat(rest.get(asked, groups).body()).contains("late-readers", "late-sharers");
+            assertThat(rest.get(asked, groups + "/nobody").statusCode()).isEqualTo(404);
+            for (String group : List.of("/late-readers", "/late-sharers")) {
+              assertThat(rest.get(asked, groups + group).body()).contains("\"state\":\"Empty\"");
+              assertThat(rest.get(asked, groups + group + "/lags").body())
+                  .contains("\"current_offset\":4", "\"lag\":6");
+            }
+          });
+    }
   }
 
   @Test

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  * {@code FetchOffsets}, {@code DeleteOffsets}, {@code DeleteGroup}, {@code classic.JoinGroup},
  * {@code SyncGroup}, {@code Heartbeat}, {@code LeaveGroup}, {@code DescribeClassicGroup}, {@code
  * consumer.ConsumerHeartbeat}, {@code DescribeConsumerGroup}, {@code streams.StreamsHeartbeat},
- * {@code DescribeStreamsGroup}.
+ * {@code DescribeStreamsGroup}, {@link ListGroup}.
  */
 public final class GroupCoordinator {
   private final Coordinators<GroupRequest, GroupStateMachine> coordinators;

@@ -121,6 +121,9 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
 
     } else if (request instanceof DescribeClassicGroup describe) {
       describe(describe, nowMs, output);
+    } else if (request instanceof ListGroup list) {
+      GroupListing listing = listing();
+      output.answerNow(list.reply(), listing == null ? List.of() : List.of(listing));
     } else if (request instanceof MemberDisconnected || request instanceof ReleaseHeartbeat) {
       tellPresent(request, nowMs, output);
     } else if (request instanceof PatternsMatched matched) {

@@ -43,6 +43,8 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
           ApiKeys.OFFSET_COMMIT,
           ApiKeys.OFFSET_FETCH,
           ApiKeys.OFFSET_DELETE,
+          ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+          ApiKeys.LIST_GROUPS,
           ApiKeys.DESCRIBE_GROUPS,
           ApiKeys.CONSUMER_GROUP_DESCRIBE,
           ApiKeys.CONSUMER_GROUP_HEARTBEAT,

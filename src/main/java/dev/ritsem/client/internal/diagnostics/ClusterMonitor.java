@@ -29,12 +29,14 @@ public final class ClusterMonitor {
   private final ClusterReader reader;
   private final Clock clock;
   private final GroupReader groups;
+  private final SharedListing listing;
   private final ConnectorReader connectors;
 
   public ClusterMonitor(ClusterReader reader, Clock clock) {
     this.reader = reader;
     this.clock = clock;
     this.groups = new GroupReader(reader, clock);
+    this.listing = new SharedListing(reader);
     this.connectors = new ConnectorReader(reader);
   }
 
@@ -101,6 +103,11 @@ public final class ClusterMonitor {
     return groups.names(state, wanted);
   }
 
+  /** The same for many callers at once: they share a listing that begins after their call. */
+  public CompletionStage<GroupReader.Names> groupNames(Predicate<String> wanted) {
+    return listing.names(wanted);
+  }
+
   /** The lag of all groups, the largest first. Joins a reading that is in progress. */
   public CompletionStage<GroupLags> groupLags(ClusterState state) {
     return groups.read(state);
@@ -115,6 +122,14 @@ public final class ClusterMonitor {
   /** The lag of one group. The result contains no group if it was not found. */
   public CompletionStage<GroupLags> groupLag(ClusterState state, String group) {
     return groups.read(state, group);
+  }
+
+  /**
+   * The same without reading other groups or topics, and without the transaction that holds the
+   * group. Creates the offsets topic if it is missing.
+   */
+  public CompletionStage<GroupLags> groupLag(String group) {
+    return groups.readAlone(group);
   }
 
   /** The connected clients and their traffic, by broker id. */

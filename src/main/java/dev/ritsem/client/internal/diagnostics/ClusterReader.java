@@ -73,11 +73,12 @@ public final class ClusterReader {
   /** Partitions in one request, so that no event loop is busy for long. */
   private static final int PARTITIONS_PER_REQUEST_MAX = 1_000;
 
-  /** Pays for the batches that readings look into. */
+  /** Pays for the batches that readings look into, unless they are {@link #forUser}. */
   private static final String ACCOUNT = "(readings of the cluster)";
 
   private final ClusterClient cluster;
   private final MemoryBudget budget;
+  private final String account;
 
   /** For requests of which each broker answers a part: fails soon if one stands still. */
   private final ClusterClient parts;
@@ -105,10 +106,13 @@ public final class ClusterReader {
     this(
         new ClusterClient(brokers, any),
         new ClusterClient(new TimeLimitedBrokers(brokers), any),
-        budget);
+        budget,
+        ACCOUNT);
   }
 
-  private ClusterReader(ClusterClient cluster, ClusterClient parts, MemoryBudget budget) {
+  private ClusterReader(
+      ClusterClient cluster, ClusterClient parts, MemoryBudget budget, String account) {
+    this.account = account;
     this.cluster = cluster;
     this.parts = parts;
     this.budget = budget;
@@ -119,13 +123,17 @@ public final class ClusterReader {
     return new ClusterReader(
         new ClusterClient(PayerTag.on(cluster.brokers(), () -> account), cluster.any()),
         parts,
-        budget);
+        budget,
+        account);
   }
 
   /** The same, but what follows on a fetch, or on another single request, runs on a thread. */
   public ClusterReader continuingOn(Executor thread) {
     return new ClusterReader(
-        new ClusterClient(respondingOn(thread, cluster.brokers()), cluster.any()), parts, budget);
+        new ClusterClient(respondingOn(thread, cluster.brokers()), cluster.any()),
+        parts,
+        budget,
+        account);
   }
 
   private static BrokerClient payingForFetches(BrokerClient brokers) {
@@ -144,7 +152,7 @@ public final class ClusterReader {
 
   /** For one look into a log. */
   PeakMemory newPeakMemory() {
-    return new PeakMemory(budget.transients(), ACCOUNT);
+    return new PeakMemory(budget.transients(), account);
   }
 
   /** Questions to the broker that answers for the whole cluster. */

@@ -114,11 +114,7 @@ final class GroupOffsetReader {
       groups.forEach(one -> found.add(one.group(), rest.get()));
       return CompletableFuture.completedFuture(rest);
     }
-    int coordinator = groups.get(0).coordinator();
-    return (groups.get(0).isShare()
-            ? readShared(coordinator, groups)
-            : readCommitted(coordinator, groups))
-        .exceptionally(failure -> unknown(groups, coordinator, failure))
+    return request(groups)
         .thenCompose(
             some -> {
               some.forEach(found::add);
@@ -136,6 +132,15 @@ final class GroupOffsetReader {
                   ? CompletableFuture.completedFuture(rest)
                   : readInto(found, again, rest).thenApply(failed -> rest);
             });
+  }
+
+  /** One request, for groups of one coordinator that are all share groups or all not. */
+  CompletionStage<Map<String, GroupOffsets>> request(List<Listed> groups) {
+    int coordinator = groups.get(0).coordinator();
+    return (groups.get(0).isShare()
+            ? readShared(coordinator, groups)
+            : readCommitted(coordinator, groups))
+        .exceptionally(failure -> unknown(groups, coordinator, failure));
   }
 
   private CompletionStage<Map<String, GroupOffsets>> readShared(

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.SingleFlight;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
@@ -24,7 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +122,49 @@ public final class GroupReader {
         partitions -> reader.offsets(state, partitions, ClusterReader.END));
   }
 
+  /**
+   * Like {@link #read(ClusterState, String)}, but asks about no other group and only about the
+   * group's topics. Does not name the transaction that holds the group.
+   */
+  CompletionStage<GroupLags> readAlone(String group) {
+    return listing
+        .find(group)
+        .thenCompose(
+            found ->
+                found.groups().isEmpty()
+                    ? CompletableFuture.completedFuture(new GroupLags(List.of(), found.missing()))
+                    : readAlone(List.copyOf(found.groups().values()))
+                        .thenApply(lags -> new GroupLags(lags, found.missing())));
+  }
+
+  private CompletionStage<List<GroupLag>> readAlone(List<Listed> group) {
+    return offsetReader
+        .request(group)
+        .thenCompose(
+            offsets ->
+                new StateReader(reader)
+                    .ofTopics(topicsOf(offsets.values()))
+                    .thenCompose(
+                        state ->
+                            lags(
+                                    state,
+                                    group,
+                                    offsets,
+                                    all -> reader.offsets(state, all, ClusterReader.END))
+                                .thenCompose(
+                                    lags ->
+                                        nextRecords(state, lags, previousOfOne)
+                                            .thenApply(
+                                                next -> withRecords(lags, next, previousOfOne)))));
+  }
+
+  private static Set<String> topicsOf(Collection<GroupOffsets> offsets) {
+    return offsets.stream()
+        .flatMap(own -> own.known().keySet().stream())
+        .map(TopicPartition::topic)
+        .collect(Collectors.toSet());
+  }
+
   private CompletionStage<GroupLags> readAll(
       ClusterState state,
       Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
@@ -144,7 +190,13 @@ public final class GroupReader {
               return offsetReader
                   .read(state, groups, Math.min(partitionsMax, fitting))
                   .thenCompose(positions -> lags(state, groups, positions, ends))
-                  .thenCompose(lags -> withRecords(state, lags, previous))
+                  .thenCompose(
+                      lags ->
+                          nextRecords(state, lags, previous)
+                              .thenCompose(
+                                  next ->
+                                      withTransactions(
+                                          state, next, withRecords(lags, next, previous))))
                   .thenApply(
                       lags ->
                           new GroupLags(
@@ -164,9 +216,18 @@ public final class GroupReader {
 
   /** The names of the wanted groups. Other groups do not count against the limit. */
   public CompletionStage<Names> names(ClusterState state, Predicate<String> wanted) {
-    return listing
-        .read(
+    return names(
+        state, broker -> reader.partQueries().groupsAt(broker, Set.of(), Set.of()), wanted);
+  }
+
+  /** The same from the brokers' responses. */
+  static CompletionStage<Names> names(
+      ClusterState state,
+      Function<BrokerId, CompletionStage<List<ListedGroup>>> responses,
+      Predicate<String> wanted) {
+    return ListedGroups.read(
             state,
+            responses,
             wanted,
             id -> BYTES_PER_NAME + (long) Character.BYTES * id.length(),
             OperationLimit.LISTED_NAMES.bytes())
@@ -256,54 +317,50 @@ public final class GroupReader {
   }
 
   /** Looks up the next record of the groups: its age, and whether there is one at all. */
-  private CompletionStage<List<GroupLag>> withRecords(
+  private static CompletionStage<Map<Position, NextRecord>> nextRecords(
       ClusterState state, List<GroupLag> groups, Previous previous) {
     Map<Position, Long> positions = new LinkedHashMap<>();
     behind(groups)
         .forEach(
             one -> positions.put(one.position(), Objects.requireNonNullElse(one.lag().end(), 0L)));
-    return previous
-        .unread()
-        .read(state, positions)
-        .thenCompose(
-            found -> {
-              long nowMs = clock.nowMs();
-              long nanos = clock.nanoTime();
-              return withTransactions(
-                  state,
-                  found,
-                  groups.stream()
+    return previous.unread().read(state, positions);
+  }
+
+  private List<GroupLag> withRecords(
+      List<GroupLag> groups, Map<Position, NextRecord> found, Previous previous) {
+    long nowMs = clock.nowMs();
+    long nanos = clock.nanoTime();
+    return groups.stream()
+        .map(
+            group -> {
+              List<PartitionLag> partitions =
+                  group.partitions().stream()
                       .map(
-                          group -> {
-                            List<PartitionLag> partitions =
-                                group.partitions().stream()
-                                    .map(
-                                        one ->
-                                            one.isBehind()
-                                                ? with(one, found.get(position(group, one)), nowMs)
-                                                : one)
-                                    .sorted(
-                                        Comparator.comparingLong(
-                                                (PartitionLag one) ->
-                                                    one.lag() == null ? Long.MAX_VALUE : one.lag())
-                                            .reversed())
-                                    .toList();
-                            Long lag = group.lag() == null ? null : GroupLag.sum(partitions);
-                            Long seconds = GroupLag.oldest(partitions);
-                            return new GroupLag(
-                                group.group(),
-                                group.state(),
-                                group.type(),
-                                group.coordinator(),
-                                lag,
-                                seconds,
-                                previous.catchUp(group.group(), nanos, lag, seconds),
-                                partitions,
-                                null,
-                                group.unknown());
-                          })
-                      .toList());
-            });
+                          one ->
+                              one.isBehind()
+                                  ? with(one, found.get(position(group, one)), nowMs)
+                                  : one)
+                      .sorted(
+                          Comparator.comparingLong(
+                                  (PartitionLag one) ->
+                                      one.lag() == null ? Long.MAX_VALUE : one.lag())
+                              .reversed())
+                      .toList();
+              Long lag = group.lag() == null ? null : GroupLag.sum(partitions);
+              Long seconds = GroupLag.oldest(partitions);
+              return new GroupLag(
+                  group.group(),
+                  group.state(),
+                  group.type(),
+                  group.coordinator(),
+                  lag,
+                  seconds,
+                  previous.catchUp(group.group(), nanos, lag, seconds),
+                  partitions,
+                  null,
+                  group.unknown());
+            })
+        .toList();
   }
 
   private static PartitionLag with(PartitionLag lag, @Nullable NextRecord unread, long nowMs) {

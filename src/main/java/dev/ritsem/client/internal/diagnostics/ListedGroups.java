@@ -4,8 +4,11 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
+import dev.ritsem.wire.routing.ClusterQueries;
+import dev.ritsem.wire.routing.OnlyGroupTag;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,9 +17,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** Finds the groups of a cluster: each broker lists those that it coordinates. */
 final class ListedGroups {
@@ -54,6 +59,21 @@ final class ListedGroups {
    */
   CompletionStage<Listing> read(
       ClusterState state, Predicate<String> wanted, ToLongFunction<String> bytesOf, long bytesMax) {
+    return read(
+        state,
+        broker -> reader.partQueries().groupsAt(broker, Set.of(), Set.of()),
+        wanted,
+        bytesOf,
+        bytesMax);
+  }
+
+  /** The same from the brokers' responses, which several listings may share. */
+  static CompletionStage<Listing> read(
+      ClusterState state,
+      Function<BrokerId, CompletionStage<List<ListedGroup>>> responses,
+      Predicate<String> wanted,
+      ToLongFunction<String> bytesOf,
+      long bytesMax) {
     Map<String, Listed> listed = new ConcurrentHashMap<>();
     AtomicInteger leftOut = new AtomicInteger();
     GroupRoom room =
@@ -75,9 +95,8 @@ final class ListedGroups {
       if (broker.up()) {
         // Each response is added when it arrives, so that none waits for a slow broker.
         CompletionStage<List<String>> missing =
-            reader
-                .partQueries()
-                .groupsAt(new BrokerId(broker.id()), Set.of(), Set.of())
+            responses
+                .apply(new BrokerId(broker.id()))
                 .thenApply(groups -> addAll(broker.id(), groups, wanted, add))
                 .exceptionally(
                     failure ->
@@ -104,6 +123,34 @@ final class ListedGroups {
           }
           return new Listing(listed, missing, bytes);
         });
+  }
+
+  /** One group, from its coordinator alone. */
+  CompletionStage<Listing> find(String group) {
+    ClusterQueries queries = reader.partQueries();
+    return queries
+        .cluster()
+        .coordinators(CoordinatorType.GROUP, List.of(group))
+        .thenApply(found -> found.all().values().iterator().next())
+        .thenCompose(
+            broker ->
+                queries
+                    .groupsAt(broker, OnlyGroupTag.request(group))
+                    .thenApply(
+                        groups -> {
+                          Map<String, Listed> listed = new HashMap<>();
+                          List<String> missing =
+                              addAll(
+                                  broker.value(),
+                                  groups,
+                                  group::equals,
+                                  one -> listed.put(group, one));
+                          return new Listing(listed, missing, 0);
+                        }))
+        .exceptionally(
+            failure ->
+                new Listing(
+                    Map.of(), List.of("its coordinator: " + ClusterReader.reason(failure)), 0));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Voter;
 import dev.ritsem.wire.routing.ConfigRequests;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +64,21 @@ final class StateReader {
         metadata.thenCombine(minIsr, StateReader::topics);
     return cluster.thenCompose(
         described -> topics.thenCombine(voters, (known, found) -> state(described, known, found)));
+  }
+
+  /** A state that has only these topics, as far as they exist, and no brokers or voters. */
+  CompletionStage<ClusterState> ofTopics(Collection<String> names) {
+    return reader
+        .queries()
+        .cluster()
+        .metadata(names)
+        .thenApply(
+            metadata -> {
+              SortedMap<String, Topic> topics = topics(metadata, Map.of());
+              topics.values().removeIf(topic -> topic.partitions().isEmpty());
+              return new ClusterState(
+                  "", ClusterState.NONE, new TreeMap<>(), topics, List.of(), List.of());
+            });
   }
 
   /**

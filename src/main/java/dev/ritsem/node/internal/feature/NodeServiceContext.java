@@ -176,6 +176,16 @@ final class NodeServiceContext implements ServiceContext {
   }
 
   @Override
+  public ClusterMonitor monitorOf(RequestAccess user, String clientId, Executor turns) {
+    BrokerClient ofUser = brokersOf(user, clientId);
+    BrokerClient mixed =
+        (broker, api, request, version) ->
+            (api == ApiKeys.FETCH ? brokers() : ofUser).send(broker, api, request, version);
+    return new ClusterMonitor(
+        new ClusterReader(mixed, nodeId(), turns, memory()).forUser(user.account()), clock());
+  }
+
+  @Override
   public SchemaDecoder schemasOf(RequestAccess user) {
     return schemas.apply(user);
   }

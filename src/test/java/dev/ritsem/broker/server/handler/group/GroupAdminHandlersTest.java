@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.coordinator.group.ListGroup;
 import dev.ritsem.broker.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.broker.coordinator.group.classic.ClassicGroupDescription;
 import dev.ritsem.broker.coordinator.group.classic.DescribeClassicGroup;
@@ -25,6 +26,7 @@ import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.RecordedGroups;
+import dev.ritsem.wire.routing.OnlyGroupTag;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -112,9 +114,23 @@ class GroupAdminHandlersTest {
   }
 
   @Test
+  void listsOnlyTheGroupInTheTag() {
+    GroupListing group = new GroupListing("g", "consumer", "Stable", ClassicGroup.TYPE);
+    groups.collected(List.of(group, new GroupListing("h", "", "Empty", ClassicGroup.TYPE)));
+    groups.on(
+        ListGroup.class,
+        asked -> asked.reply().send(asked.groupId().equals("g") ? List.of(group) : List.of()));
+
+    assertThat(ids(list((short) 5, OnlyGroupTag.request("g")))).containsExactly("g");
+    assertThat(ids(list((short) 5, OnlyGroupTag.request("other")))).isEmpty();
+  }
+
+  @Test
   void listingIsRetriableDuringALoad() {
     groups.refuseAll(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "loading");
 
+    assertThat(list((short) 5, OnlyGroupTag.request("g")).errorCode())
+        .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code());
     assertThat(list((short) 5, new ListGroupsRequestData()).errorCode())
         .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code());
   }

@@ -93,9 +93,7 @@ final class ClusterReadings {
     this.consoles =
         refreshed(
             known ->
-                monitor
-                    .consoles(known, "")
-                    .thenApply(found -> OtherConsoles.of(known, self, found)),
+                monitor.consoles(known).thenApply(found -> OtherConsoles.of(known, self, found)),
             CONSOLES_AGE);
     this.connectors = refreshed(monitor::connectors, LAG_AGE);
     this.balancer = refreshed(monitor::balancerStatus, LAG_AGE);

@@ -86,7 +86,7 @@ final class ClusterViews {
         .state
         .get()
         .thenCombine(readings.groups.get(), (known, lags) -> requireSeries(call, known, lags))
-        .thenCompose(known -> monitor.consoles(known, call.part("series")))
+        .thenCompose(known -> monitor.consoles(known, call.part("series"), call.owner()))
         .thenApply(
             reports -> {
               TreeMap<Long, Double> merged = new TreeMap<>();

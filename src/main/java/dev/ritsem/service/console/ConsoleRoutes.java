@@ -2,6 +2,7 @@ package dev.ritsem.service.console;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SearchedText;
+import dev.ritsem.base.concurrent.SingleFlight;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpCall;
@@ -68,6 +69,7 @@ public final class ConsoleRoutes {
     UserTurns turns = new UserTurns();
     // A reading of the lag can take seconds, which must not delay the other views.
     UserTurns lagTurns = new UserTurns();
+    SingleFlight<Boolean, BalanceView> plans = new SingleFlight<>();
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
         HttpRoute.get("/{file*}", "Serves the console.").forEveryone().answer(ConsoleFiles::serve),
@@ -84,7 +86,7 @@ public final class ConsoleRoutes {
         HttpRoute.get(
                 "/api/history/{series*}",
                 "Returns a time series of the last hours, with one sample per minute.")
-            .live(views::history),
+            .live(lagTurns.reading(views::history)),
         HttpRoute.get(
                 "/api/health", "Returns the health of the cluster, with advice for each problem.")
             .needs(AclOperation.DESCRIBE)
@@ -110,7 +112,9 @@ public final class ConsoleRoutes {
             .option("all", "If true, includes the plan for a full rebalance.")
             .option("refresh", "Ignored; lets a page force a reload.")
             .answerLater(
-                call -> balance(monitor, call.parameter("all").filter("true"::equals).isPresent())),
+                call ->
+                    balance(
+                        monitor, plans, call.parameter("all").filter("true"::equals).isPresent())),
         HttpRoute.get(
                 "/api/connectors", "Returns the connectors of Kafka Connect with their tasks.")
             .needs(AclOperation.DESCRIBE)
@@ -145,14 +149,19 @@ public final class ConsoleRoutes {
         .option("limit", "The maximum number of rows.");
   }
 
-  private static CompletionStage<HttpReply> balance(ClusterMonitor monitor, boolean allNodes) {
+  private static CompletionStage<HttpReply> balance(
+      ClusterMonitor monitor, SingleFlight<Boolean, BalanceView> plans, boolean allNodes) {
+    return plans.runAfresh(allNodes, () -> plan(monitor, allNodes)).thenApply(HttpReply::json);
+  }
+
+  private static CompletionStage<BalanceView> plan(ClusterMonitor monitor, boolean allNodes) {
     return monitor
         .state()
         .thenCompose(
             state ->
                 monitor.balancerPlan(
                     state, allNodes ? new BalancerCommand(Command.START, List.of()) : null))
-        .thenApply(report -> HttpReply.json(BalanceView.of(report)));
+        .thenApply(BalanceView::of);
   }
 
   private static CompletionStage<HttpReply> probe(ClusterViews views) {

@@ -1,6 +1,7 @@
 package dev.ritsem.service.console;
 
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.concurrent.SingleFlight;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.UserThreads;
@@ -8,6 +9,7 @@ import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.connect.WorkerEndpoints;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
+import dev.ritsem.client.internal.diagnostics.Connectors;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.action.ConsoleActions;
@@ -76,6 +78,7 @@ public final class ConsoleService implements Service {
                 threads,
                 task -> node.every(STALE_CHECK, task)));
     ClusterMonitor ofActions = node.newMonitor(threads);
+    SingleFlight<ClusterMonitor, Connectors> connectors = new SingleFlight<>();
     paths.addAll(
         ConsoleActions.of(
             new ConsoleActions.Parts(
@@ -86,7 +89,9 @@ public final class ConsoleService implements Service {
                     node.clock()::nanoTime),
                 AttemptThreads.start("ritsem-console-schemas", node.clock()),
                 IdleThreads.of("ritsem-console-connect", THREADS, ACTIONS_WAITING_MAX, 0),
-                () -> ofActions.state().thenCompose(ofActions::connectors),
+                () ->
+                    connectors.runAfresh(
+                        ofActions, () -> ofActions.state().thenCompose(ofActions::connectors)),
                 () -> WorkerEndpoints.clients(node.settings()))));
     return paths;
   }

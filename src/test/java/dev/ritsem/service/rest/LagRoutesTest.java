@@ -135,7 +135,7 @@ class LagRoutesTest {
   void thereIsNoGroupWithoutTheOffsetsTopic() {
     hasOffsetsTopic = false;
 
-    assertThatThrownBy(() -> status(GROUP, "billing")).hasMessageContaining("billing");
+    assertThatThrownBy(() -> status(GROUP, "billing").join()).hasMessageContaining("billing");
     assertThat(ofUser).isEmpty();
   }
 

@@ -157,13 +157,15 @@ public final class ClusterMonitor {
     return new Balancing(reader).report(state, command);
   }
 
-  /**
-   * The consoles, by broker id.
-   *
-   * @param series the chart whose samples to include; empty for none
-   */
-  public CompletionStage<Map<Integer, ConsoleReport>> consoles(ClusterState state, String series) {
-    return reader.consoles(state, series);
+  /** The consoles, by broker id. */
+  public CompletionStage<Map<Integer, ConsoleReport>> consoles(ClusterState state) {
+    return reader.consoles(state, "");
+  }
+
+  /** The same with the samples of a chart, in the turns of the account that asks for it. */
+  public CompletionStage<Map<Integer, ConsoleReport>> consoles(
+      ClusterState state, String series, String account) {
+    return reader.forUser(account).consoles(state, series);
   }
 
   /** The voters of the metadata quorum, followed by its observers. */

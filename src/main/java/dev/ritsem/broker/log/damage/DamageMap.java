@@ -4,6 +4,7 @@ import dev.ritsem.base.OffsetRange;
 import dev.ritsem.broker.log.disk.DiskFile;
 import dev.ritsem.broker.log.segment.Damage;
 import dev.ritsem.broker.log.segment.SegmentBounds;
+import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -99,14 +100,16 @@ public final class DamageMap {
     int[] predecessors = new int[runs.size()];
     int best = -1;
     for (int i = 0; i < runs.size(); i++) {
-      int before = -1;
+      BatchRun run = runs.get(i);
+      predecessors[i] = -1;
+      weights[i] = weightOf(run, 0);
       for (int j = 0; j < i; j++) {
-        if ((before < 0 || weights[j] > weights[before]) && runs.get(j).mayPrecede(runs.get(i))) {
-          before = j;
+        long weight = weights[j] + weightOf(run, runs.get(j).endPosition());
+        if (weight > weights[i] && runs.get(j).mayPrecede(run)) {
+          predecessors[i] = j;
+          weights[i] = weight;
         }
       }
-      predecessors[i] = before;
-      weights[i] = weightOf(runs.get(i)) + (before < 0 ? 0 : weights[before]);
       best = best < 0 || weights[i] > weights[best] ? i : best;
     }
     List<BatchRun> chosen = new ArrayList<>();
@@ -117,9 +120,18 @@ public final class DamageMap {
     return chosen;
   }
 
-  /** The number of batches counts first; the evidence decides between equal numbers. */
-  private static long weightOf(BatchRun run) {
-    return 4L * run.batches() + (run.isConfirmed() ? 2 : 0) + (run.epochDisputed() ? 0 : 1);
+  /**
+   * The number of batches counts first; the evidence decides between equal numbers. The weakest is
+   * whether the damage before the run could have been a batch.
+   *
+   * @param previousEnd the position at which the run before it ends
+   */
+  private static long weightOf(BatchRun run, int previousEnd) {
+    int damagedBytes = run.position() - previousEnd;
+    return 8L * run.batches()
+        + (run.isConfirmed() ? 4 : 0)
+        + (run.epochDisputed() ? 0 : 2)
+        + (damagedBytes > 0 && damagedBytes < RecordBatch.HEADER_BYTES ? 0 : 1);
   }
 
   /**

@@ -150,6 +150,24 @@ class DamageMapTest {
     assertThat(runAt(100).sharesOffsetsWith(runAt(offset))).isEqualTo(shares);
   }
 
+  /** A misdirected write begins within a batch, whose rest is too short to have been one. */
+  @ParameterizedTest
+  @CsvSource({"'', 0", "100 101, 138"})
+  void anOriginalWinsAgainstACopyThatLeavesNoRoomForTheMissingBatches(String before, int bytes)
+      throws IOException {
+    byte[] rest = new byte[19];
+    byte[] segment =
+        OldMessages.join(
+            before.isEmpty() ? new byte[0] : segment(before),
+            rest,
+            segment("103 104 102? 103 104 105?"));
+
+    assertThat(map(segment, OPEN, 106).intact())
+        .last()
+        .extracting(BatchRun::position)
+        .isEqualTo(bytes + rest.length + 3 * 69);
+  }
+
   private static BatchRun runAt(long offset) {
     return BatchRun.of(
         RecordBatch.at(ByteBuffer.wrap(batch(offset, 0)), 0), 0, BatchRun.Evidence.NONE, false);

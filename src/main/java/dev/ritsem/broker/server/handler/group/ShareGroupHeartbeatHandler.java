@@ -118,8 +118,8 @@ public final class ShareGroupHeartbeatHandler
                 request.groupId(), uninitialized, reply.account(), key -> ShareState.NO_OFFSET);
         if (!isRepeated) {
           isRepeated = true;
-          RequestTask.onComplete(
-              reply, created, (errors, fault) -> tell(result.memberEpoch(), null));
+          int epoch = result.memberEpoch();
+          RequestTask.onComplete(reply, created, (errors, fault) -> tell(epoch, null));
           return;
         }
         // The share coordinator may still be loading. The next heartbeat comes soon and sees more.
@@ -128,19 +128,28 @@ public final class ShareGroupHeartbeatHandler
           context.connection(),
           request.groupId(),
           result.memberEpoch() < 0 ? null : request.memberId());
-      // The group shares the assignment, so the copy is made in the turn of the client.
-      Map<TopicId, SortedSet<Integer>> assigned = assignment;
-      if (assigned != null) {
-        reply.hold(heapBytes(assigned));
-      }
-      reply.sendLazily(
-          () ->
-              new ShareGroupHeartbeatResponseData()
-                  .setMemberId(request.memberId())
-                  .setMemberEpoch(result.memberEpoch())
-                  .setHeartbeatIntervalMs(result.heartbeatIntervalMs())
-                  .setAssignment(assigned == null ? null : answer(assigned)));
+      send(
+          new ShareGroupHeartbeatResponseData()
+              .setMemberId(request.memberId())
+              .setMemberEpoch(result.memberEpoch())
+              .setHeartbeatIntervalMs(result.heartbeatIntervalMs()),
+          assignment,
+          reply);
     }
+  }
+
+  /**
+   * The group shares the assignment, so the copy is made in the turn of the client. Nothing else of
+   * the group's result may wait that long, because it is not charged.
+   */
+  private static void send(
+      ShareGroupHeartbeatResponseData response,
+      @Nullable Map<TopicId, SortedSet<Integer>> assigned,
+      Reply reply) {
+    if (assigned != null) {
+      reply.hold(heapBytes(assigned));
+    }
+    reply.sendLazily(() -> response.setAssignment(assigned == null ? null : answer(assigned)));
   }
 
   private static long heapBytes(Map<TopicId, SortedSet<Integer>> assignment) {

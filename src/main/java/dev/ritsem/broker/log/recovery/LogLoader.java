@@ -256,6 +256,7 @@ public final class LogLoader {
   private LoadedLog loaded(
       ProducerStates producers, long replayFrom, PartitionFiles files, ManifestMark mark)
       throws IOException {
+    checkOrderOfSegments();
     long logStartOffset = logStartOffset();
     LeaderEpochs known = epochs.startingAt(logStartOffset);
     if (!known.equals(written)) {
@@ -284,6 +285,15 @@ public final class LogLoader {
         copyMarks,
         mark,
         state);
+  }
+
+  /** Segments with one base offset would share a file, so the log had better stay closed. */
+  private void checkOrderOfSegments() {
+    for (int i = 1; i < segments.size(); i++) {
+      if (segments.get(i).baseOffset() <= segments.get(i - 1).baseOffset()) {
+        throw new IllegalStateException(segments.get(i) + " follows " + segments.get(i - 1));
+      }
+    }
   }
 
   /**
@@ -519,7 +529,12 @@ public final class LogLoader {
         setAside.addTail(segment, logEndOffset);
       }
     }
-    if (!segments.get(segments.size() - 1).isSizeKnown()) {
+    Segment last = segments.get(segments.size() - 1);
+    if (!last.isSizeKnown()) {
+      if (last.baseOffset() == logEndOffset) {
+        // It has no offsets left to repair, and the new segment takes its name.
+        setAsideFrom(segments.size() - 1);
+      }
       // Appends would land among the bytes that the repair replaces.
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
     }

@@ -87,6 +87,19 @@ class ManifestCheckTest extends LogFixture {
     assertNoFileStaysOpen();
   }
 
+  /** Compaction would read their one file twice, and write every batch twice. */
+  @Test
+  void aLogThatEndsWhereAMissingSegmentBeginsHasNoSecondSegmentThere() {
+    disk.lose(segment(0));
+    disk.lose(segment(2));
+
+    log = open(new OpenState(false, 0, 2, 3).with(LogManifest.lost(2), 0));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(2);
+    assertThat(log.published().segments()).extracting(Segment::baseOffset).containsExactly(2L);
+    assertNoFileStaysOpen();
+  }
+
   @Test
   void aGapThatEndsAtTheRecoveryPointIsDamage() {
     disk.lose(segment(2));

@@ -35,6 +35,11 @@ public final class ShareStateMachine
   /** Part of the partition's own size, so that ordinary acknowledgements are never refused. */
   private static final int INCLUDED_BATCHES = 16;
 
+  /** What a snapshot stores for a batch, and for everything else but the group's ID. */
+  private static final long STORED_BATCH_BYTES = 20;
+
+  private static final long STORED_SNAPSHOT_BYTES = 100;
+
   private static final String UNKNOWN_TOPIC_TIMER = "unknown-topic";
 
   /** A coordinator that has just taken over may lack a topic that its predecessor has seen. */
@@ -180,6 +185,7 @@ public final class ShareStateMachine
           ErrorCode.FENCED_STATE_EPOCH,
           "The current state epoch is %s.".formatted(state.stateEpoch()));
     }
+    checkSize(state, request, output);
     change(
         request.leaderEpoch(),
         request.startOffset(),
@@ -188,6 +194,28 @@ public final class ShareStateMachine
         nowMs,
         output);
     output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
+  }
+
+  /** A state that fits into no snapshot would stop the pruning of its log for all groups. */
+  private void checkSize(
+      ShareState state, WriteShareState write, StateMachineOutput<ShareStateEvent> output) {
+    int before = state.batches().size();
+    // Merging at most doubles the number of batches, and usually need not be tried.
+    if (fitsSnapshot(2L * (before + write.batches().size()), output)) {
+      return;
+    }
+    int after = state.after(0, write.startOffset(), 0, write.batches()).batches().size();
+    if (after > before && !fitsSnapshot(after, output)) {
+      throw new WireException(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "The state of %s would have %d ranges of offsets, too many for one record."
+              .formatted(key, after));
+    }
+  }
+
+  private boolean fitsSnapshot(long batches, StateMachineOutput<ShareStateEvent> output) {
+    long idBytes = 3L * key.groupId().length();
+    return output.fitsBatch(1, STORED_SNAPSHOT_BYTES + idBytes + batches * STORED_BATCH_BYTES);
   }
 
   private static boolean isValid(StateBatch batch) {

@@ -8,10 +8,13 @@ import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.StateMachineDriver;
 import dev.ritsem.broker.coordinator.group.GroupDriver;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.InitializeShareState;
+import dev.ritsem.broker.coordinator.share.ShareStateRequest.WriteShareState;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The stored state of a share partition ends with its topic. */
+/** The stored state of a share partition ends with its topic, and always fits into a snapshot. */
 class ShareStateMachineTest {
   private static final SharePartitionKey KEY = new SharePartitionKey("g", new TopicId(1, 1), 0);
   private static final ClusterImage WITH_TOPIC =
@@ -68,6 +71,42 @@ class ShareStateMachineTest {
     driver.advanceMs(30_000);
 
     assertThat(driver.machine().isEmpty()).isTrue();
+  }
+
+  /** The log is pruned only behind a snapshot of each state in it. */
+  @Test
+  void aStateDoesNotOutgrowASnapshot() {
+    initializeWithTopic();
+    driver.limitBatches(50_000);
+
+    assertThat(write(0, 0).response()).isEqualTo(ErrorCode.NONE);
+    assertThat(write(0, 2_000).response()).isEqualTo(ErrorCode.NONE);
+    assertThat(write(0, 2_000).response()).as("repeated").isEqualTo(ErrorCode.NONE);
+    assertThat(write(0, 4_000).refusal()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+    assertThat(write(2_000, 4_000).response()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void aStateThatIsTooLargeAlreadyMayShrink() {
+    initializeWithTopic();
+    write(0, 0).response();
+    write(0, 2_000).response();
+    driver.limitBatches(1_000);
+
+    assertThat(write(100, 2_000).response()).isEqualTo(ErrorCode.NONE);
+  }
+
+  /** Acknowledges 1,000 records, each of which is a batch of its own. */
+  private Answer<ErrorCode> write(long startOffset, long firstOffset) {
+    List<StateBatch> batches =
+        LongStream.range(0, 1_000)
+            .map(i -> firstOffset + 2 * i)
+            .mapToObj(
+                offset -> new StateBatch(offset, offset, DeliveryState.ACKNOWLEDGED, (short) 1))
+            .toList();
+    Answer<ErrorCode> answer = new Answer<>();
+    driver.tell(new WriteShareState(KEY, 1, 0, startOffset, 0, batches, answer));
+    return answer;
   }
 
   private void loadWithoutTopic() {

@@ -1,7 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -34,10 +33,64 @@ final class GroupRoom {
 
   private record Sized(String group, long size) {}
 
-  /** Groups with a common prefix, ordered by ID, and the sum of their sizes. */
-  private record Branch(List<Sized> groups, long size) {
-    static Branch of(List<Sized> groups) {
-      return new Branch(groups, groups.stream().mapToLong(Sized::size).sum());
+  /**
+   * A range of groups with a common prefix. Splitting it takes a binary search for each part, so
+   * that a group costs no more if its ID lies below many branches.
+   *
+   * @param all ordered by ID
+   * @param sums at each index, the sum of the sizes before it
+   * @param common the IDs in the range agree in at least so many characters
+   */
+  private record Branch(List<Sized> all, List<Long> sums, int from, int to, int common) {
+    static Branch of(List<Sized> all) {
+      List<Long> sums = new ArrayList<>(List.of(0L));
+      all.forEach(one -> sums.add(sums.get(sums.size() - 1) + one.size()));
+      return new Branch(all, sums, 0, all.size(), 0);
+    }
+
+    List<Sized> groups() {
+      return all.subList(from, to);
+    }
+
+    long size() {
+      return sums.get(to) - sums.get(from);
+    }
+
+    /** Splits at least two groups at the first character in which IDs differ. */
+    List<Branch> split() {
+      int at = common;
+      while (character(from, at) == character(to - 1, at)) {
+        at++;
+      }
+      List<Branch> branches = new ArrayList<>();
+      int start = from;
+      while (start < to) {
+        int end = endOfBranch(start, at);
+        branches.add(new Branch(all, sums, start, end, at));
+        start = end;
+      }
+      return branches;
+    }
+
+    /** The index of the next group that has another character at a position. */
+    private int endOfBranch(int start, int at) {
+      int low = start + 1;
+      int high = to;
+      while (low < high) {
+        int middle = (low + high) >>> 1;
+        if (character(middle, at) == character(start, at)) {
+          low = middle + 1;
+        } else {
+          high = middle;
+        }
+      }
+      return low;
+    }
+
+    /** Negative after the end of the ID. */
+    private int character(int index, int at) {
+      String id = all.get(index).group();
+      return at < id.length() ? id.charAt(at) : -1;
     }
   }
 
@@ -89,32 +142,12 @@ final class GroupRoom {
       return 0;
     }
     // The smallest first, so that the larger branches get what it does not need.
-    List<Branch> branches = branches(prefix.groups());
+    List<Branch> branches = prefix.split();
     branches.sort(Comparator.comparingLong(Branch::size));
     long taken = 0;
     for (int i = 0; i < branches.size(); i++) {
       taken += share(branches.get(i), (share - taken) / (branches.size() - i), kept);
     }
     return taken;
-  }
-
-  /** Splits at least two groups, ordered by ID, at the first character in which IDs differ. */
-  private static List<Branch> branches(List<Sized> groups) {
-    int shared =
-        Arrays.mismatch(
-            groups.get(0).group().toCharArray(),
-            groups.get(groups.size() - 1).group().toCharArray());
-    List<Branch> branches = new ArrayList<>();
-    int from = 0;
-    for (int i = 1; i <= groups.size(); i++) {
-      String first = groups.get(from).group();
-      if (i == groups.size()
-          || first.length() == shared
-          || first.charAt(shared) != groups.get(i).group().charAt(shared)) {
-        branches.add(Branch.of(groups.subList(from, i)));
-        from = i;
-      }
-    }
-    return branches;
   }
 }

@@ -30,6 +30,15 @@ public record UserMemory(MemoryBudget budget) {
         .whenComplete((done, failure) -> claim.release());
   }
 
+  /** Does work that learns from brokers, step by step, how much it keeps while it waits. */
+  public <T> CompletionStage<T> reading(
+      String user, Function<ReadingMemory, CompletionStage<T>> work) {
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    return CompletableFuture.completedFuture(new ReadingMemory(budget.transients(), user, end))
+        .thenCompose(work)
+        .whenComplete((done, failure) -> end.complete(true));
+  }
+
   /** Refuses with status 429 if the budget has refused a pin. */
   static SharedBudget<String>.Claim orRefuse(SharedBudget<String>.@Nullable Claim claim) {
     if (claim == null) {

@@ -7,14 +7,17 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
 import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
+import dev.ritsem.client.internal.diagnostics.GroupLags;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -39,7 +42,7 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
         HttpRoute.get(prefix + GROUPS + "/{group}", "Returns a group and its state.")
             .answerLater(
                 call ->
-                    group(cluster.checked(call))
+                    group(cluster.checked(call), ClusterMonitor::groupState)
                         .thenApply(
                             found ->
                                 HttpReply.json(
@@ -83,7 +86,8 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
             turns.apply(call.owner()));
   }
 
-  private CompletionStage<GroupLag> group(HttpCall call) {
+  private CompletionStage<GroupLag> group(
+      HttpCall call, BiFunction<ClusterMonitor, String, CompletionStage<GroupLags>> reading) {
     String name = call.part("group");
     if (!mayDescribe(call, name)) {
       throw HttpException.missingPermission(
@@ -92,10 +96,10 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
     if (cluster.node().metadata().topic(SystemTopics.CONSUMER_OFFSETS) == null) {
       throw HttpException.notFound("group " + name);
     }
-    return cluster
-        .node()
-        .monitorOf(call.access(), RestService.CLIENT_ID, turns.apply(call.owner()))
-        .groupLag(name)
+    ClusterMonitor ofUser =
+        cluster.node().monitorOf(call.access(), RestService.CLIENT_ID, turns.apply(call.owner()));
+    return reading
+        .apply(ofUser, name)
         .thenApply(
             found ->
                 found.groups().stream()
@@ -141,7 +145,10 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
 
   private CompletionStage<HttpReply> lags(HttpCall call, String prefix) {
     PublicUrl self = url(call, prefix).with(call.part("group"), "lags");
-    return group(call)
+    return new UserMemory(cluster.node().memory())
+        .reading(
+            call.owner(),
+            memory -> group(call, (ofUser, name) -> ofUser.groupLag(name, memory::addPartitions)))
         .thenApply(
             group ->
                 Entities.list(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.LimitedCalls;
@@ -36,6 +37,8 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,12 @@ class LagRoutesTest {
   /** The node's own listings respond when this completes. */
   private CompletableFuture<Boolean> listing = CompletableFuture.completedFuture(true);
 
+  /** The leaders name their offsets when this completes. */
+  private CompletableFuture<Boolean> leaders = CompletableFuture.completedFuture(true);
+
+  private final MemoryBudget memory = new MemoryBudget(4_000_000);
+  private int partitions;
+
   private final ClusterMonitor nodeMonitor =
       monitor(
           (broker, api, request, version) -> {
@@ -65,7 +74,9 @@ class LagRoutesTest {
       monitor(
           (broker, api, request, version) -> {
             ofUser.add(request);
-            return send(broker, api, request);
+            CompletionStage<ApiMessage> response =
+                send(broker, api, request).thenApply(this::widened);
+            return api == ApiKeys.LIST_OFFSETS ? leaders.thenCompose(go -> response) : response;
           });
   private boolean hasOffsetsTopic = true;
   private final LocalMetadata metadata =
@@ -80,6 +91,7 @@ class LagRoutesTest {
               switch (method) {
                 case "monitorOf" -> userMonitor;
                 case "metadata" -> metadata;
+                case "memory" -> memory;
                 default -> "c";
               });
   private final LagRoutes routes =
@@ -158,6 +170,46 @@ class LagRoutesTest {
 
     assertThat(status(LAGS, "billing")).isCompletedWithValue(503);
     assertThat(status(GROUP, "billing")).isCompletedWithValue(200);
+  }
+
+  @Test
+  void theStateOfAGroupIsReadWithoutItsOffsets() {
+    assertThat(status(GROUP, "billing")).isCompletedWithValue(200);
+
+    assertThat(ofUser)
+        .map(request -> ApiKeys.forId(request.apiKey()))
+        .containsExactly(ApiKeys.FIND_COORDINATOR, ApiKeys.LIST_GROUPS);
+  }
+
+  @Test
+  void thePartitionsOfAGroupAreChargedWhileItsReadingWaits() {
+    leaders = new CompletableFuture<>();
+    partitions = 4_000;
+    CompletableFuture<Integer> wide = status(LAGS, "billing");
+
+    assertThat(memory.used()).isGreaterThan(partitions * 1_000L);
+    assertThat(status(LAGS, "billing")).isCompletedWithValue(429);
+    partitions = 0;
+    CompletableFuture<Integer> small = status(LAGS, "billing");
+    leaders.complete(true);
+    assertThat(wide).isCompletedWithValue(200);
+    assertThat(small).isCompletedWithValue(200);
+    assertThat(memory.used()).isZero();
+  }
+
+  /** Adds partitions without a leader, in which the group has no offsets. */
+  private ApiMessage widened(ApiMessage response) {
+    if (!(response.duplicate() instanceof MetadataResponseData copy)) {
+      return response;
+    }
+    for (var topic : copy.topics()) {
+      for (int index = topic.partitions().size(); index < partitions; index++) {
+        topic
+            .partitions()
+            .add(new MetadataResponsePartition().setPartitionIndex(index).setLeaderId(-1));
+      }
+    }
+    return copy;
   }
 
   private CompletionStage<ApiMessage> send(BrokerId broker, ApiKeys api, ApiMessage request) {

@@ -42,25 +42,36 @@ public final class OffsetResets {
             : CompletableFuture.completedFuture(Map.of());
     return groups
         .offsets(List.of(group))
+        .thenApply(byGroup -> withoutMetadata(byGroup.getOrDefault(group, Map.of())))
         .thenCompose(
             committed ->
                 bounds.thenCombine(
-                    found,
-                    (logs, queried) ->
-                        changes(target, committed.getOrDefault(group, Map.of()), logs, queried)));
+                    found, (logs, queried) -> changes(target, committed, logs, queried)));
+  }
+
+  /** The metadata of an offset can have kilobytes, and must not wait for the leaders. */
+  private static Map<TopicPartition, Long> withoutMetadata(
+      Map<TopicPartition, OffsetAndMetadata> committed) {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    committed.forEach(
+        (partition, one) -> {
+          if (one != null) {
+            offsets.put(partition, one.offset());
+          }
+        });
+    return offsets;
   }
 
   private static List<OffsetChange> changes(
       OffsetTarget target,
-      Map<TopicPartition, OffsetAndMetadata> committed,
+      Map<TopicPartition, Long> committed,
       Bounds logs,
       Map<TopicPartition, Long> queried) {
     List<OffsetChange> changes = new ArrayList<>();
     logs.ends()
         .forEach(
             (partition, end) -> {
-              OffsetAndMetadata before = committed.get(partition);
-              Long from = before == null ? null : Long.valueOf(before.offset());
+              Long from = committed.get(partition);
               Long wanted = wanted(target, partition, from, queried.getOrDefault(partition, end));
               if (wanted != null) {
                 long to =

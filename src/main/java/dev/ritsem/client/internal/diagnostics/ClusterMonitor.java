@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -127,9 +128,17 @@ public final class ClusterMonitor {
   /**
    * The same without reading other groups or topics, and without the transaction that holds the
    * group. Creates the offsets topic if it is missing.
+   *
+   * @param charge is told how many further partitions and topics the reading keeps; if it throws,
+   *     the reading fails
    */
-  public CompletionStage<GroupLags> groupLag(String group) {
-    return groups.readAlone(group);
+  public CompletionStage<GroupLags> groupLag(String group, LongConsumer charge) {
+    return groups.readAlone(group, charge);
+  }
+
+  /** The same with only the state of the group: no offsets are read. */
+  public CompletionStage<GroupLags> groupState(String group) {
+    return groups.stateOf(group);
   }
 
   /** The connected clients and their traffic, by broker id. */

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -126,24 +127,23 @@ public final class GroupReader {
    * Like {@link #read(ClusterState, String)}, but asks about no other group and only about the
    * group's topics. Does not name the transaction that holds the group.
    */
-  CompletionStage<GroupLags> readAlone(String group) {
+  CompletionStage<GroupLags> readAlone(String group, LongConsumer charge) {
     return listing
         .find(group)
         .thenCompose(
             found ->
                 found.groups().isEmpty()
                     ? CompletableFuture.completedFuture(new GroupLags(List.of(), found.missing()))
-                    : readAlone(List.copyOf(found.groups().values()))
+                    : readAlone(List.copyOf(found.groups().values()), charge)
                         .thenApply(lags -> new GroupLags(lags, found.missing())));
   }
 
-  private CompletionStage<List<GroupLag>> readAlone(List<Listed> group) {
+  private CompletionStage<List<GroupLag>> readAlone(List<Listed> group, LongConsumer charge) {
     return offsetReader
         .request(group)
         .thenCompose(
             offsets ->
-                new StateReader(reader)
-                    .ofTopics(topicsOf(offsets.values()))
+                chargedTopicsOf(offsets.values(), charge)
                     .thenCompose(
                         state ->
                             lags(
@@ -156,6 +156,48 @@ public final class GroupReader {
                                         nextRecords(state, lags, previousOfOne)
                                             .thenApply(
                                                 next -> withRecords(lags, next, previousOfOne)))));
+  }
+
+  /** Charges the offsets, and then the other partitions of their topics. */
+  private CompletionStage<ClusterState> chargedTopicsOf(
+      Collection<GroupOffsets> offsets, LongConsumer charge) {
+    Set<String> topics = topicsOf(offsets);
+    long known = offsets.stream().mapToLong(own -> own.known().size()).sum();
+    charge.accept(known + topics.size());
+    return new StateReader(reader)
+        .ofTopics(topics)
+        .thenApply(
+            state -> {
+              long all =
+                  state.topics().values().stream().mapToLong(one -> one.partitions().size()).sum();
+              charge.accept(Math.max(0, all - known));
+              return state;
+            });
+  }
+
+  /** One group as its coordinator lists it, without partitions or lag. */
+  CompletionStage<GroupLags> stateOf(String group) {
+    return listing
+        .find(group)
+        .thenApply(
+            found ->
+                new GroupLags(
+                    found.groups().values().stream().map(GroupReader::withoutLag).toList(),
+                    found.missing()));
+  }
+
+  private static GroupLag withoutLag(Listed group) {
+    return new GroupLag(
+        group.group(),
+        group.state(),
+        group.type(),
+        group.coordinator(),
+        null,
+        null,
+        null,
+        List.of(),
+        null,
+        "its offsets were not read");
   }
 
   private static Set<String> topicsOf(Collection<GroupOffsets> offsets) {

@@ -130,7 +130,7 @@ public final class ConsoleActions {
             actions.read(
                 OffsetPlan.describe(
                     HttpRoute.get("/api/groups/{group}/offsets", "Previews an offset reset.")),
-                (call, cluster) -> OffsetPlan.of(call).steps(cluster.admin())),
+                GroupActions::previewReset),
             actions.read(
                 HttpRoute.get("/api/users", "Returns the users with their permissions and quotas.")
                     .option("search", "Only names with this text.")

@@ -1,7 +1,9 @@
 package dev.ritsem.service.console.action;
 
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.broker.http.ReadingMemory;
 import dev.ritsem.client.Admin;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -31,6 +34,9 @@ final class TransactionViews {
   private static final int PARTITIONS_MAX = 100;
 
   private static final int COORDINATOR_TIMEOUT_S = 5;
+
+  /** A listed transaction without its ID. */
+  private static final int LISTING_BYTES = 100;
 
   private TransactionViews() {}
 
@@ -75,15 +81,20 @@ final class TransactionViews {
 
   /** Lists open transactions first. */
   static CompletionStage<?> list(HttpCall call, UserCluster cluster) {
+    return cluster.reading(memory -> list(call, cluster.admin(), memory));
+  }
+
+  private static CompletionStage<TransactionList> list(
+      HttpCall call, Admin admin, ReadingMemory memory) {
     ListTransactionsOptions options = new ListTransactionsOptions();
     call.parameter("search")
         .ifPresent(
             text -> options.filterOnTransactionalIdPattern("(?is).*" + Pattern.quote(text) + ".*"));
-    Admin admin = cluster.admin();
     Set<String> missing = new ConcurrentSkipListSet<>();
     return admin
         .listTransactionsByBroker(options)
-        .thenCompose(byNode -> gather(byNode, "node ", missing))
+        .thenCompose(
+            byNode -> gather(byNode, "node ", missing, listed -> memory.add(bytesOf(listed))))
         .thenApply(
             lists ->
                 lists.stream()
@@ -94,22 +105,36 @@ final class TransactionViews {
                             .thenComparing(TransactionListing::transactionalId))
                     .map(TransactionListing::transactionalId)
                     .toList())
-        .thenCompose(ids -> describe(admin, ids, missing));
+        .thenCompose(ids -> describe(admin, ids, missing, memory));
+  }
+
+  private static long bytesOf(List<TransactionListing> listed) {
+    return listed.stream()
+        .mapToLong(one -> LISTING_BYTES + HeapSize.of(one.transactionalId()))
+        .sum();
   }
 
   private static CompletionStage<TransactionList> describe(
-      Admin admin, List<String> ids, Set<String> missing) {
+      Admin admin, List<String> ids, Set<String> missing, ReadingMemory memory) {
     Map<String, CompletionStage<TransactionRow>> rows = new LinkedHashMap<>();
     for (String id : ids.subList(0, Math.min(ROWS_MAX, ids.size()))) {
       rows.put(id, admin.describeTransaction(id).thenApply(found -> TransactionRow.of(id, found)));
     }
-    return gather(rows, "transactional ID ", missing)
+    return gather(
+            rows,
+            "transactional ID ",
+            missing,
+            row -> memory.add(row.partitions().stream().mapToLong(HeapSize::of).sum()))
         .thenApply(found -> new TransactionList(ids.size(), found, missing));
   }
 
-  /** Collects the results that arrive in time, and reports the rest in {@code missing}. */
+  /**
+   * Collects the results that arrive in time, and reports the rest in {@code missing}.
+   *
+   * @param charge gets each result when it arrives; if it throws, the whole fails
+   */
   private static <T> CompletionStage<List<T>> gather(
-      Map<?, CompletionStage<T>> requests, String kind, Set<String> missing) {
+      Map<?, CompletionStage<T>> requests, String kind, Set<String> missing, Consumer<T> charge) {
     CompletionStage<List<T>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (Map.Entry<?, CompletionStage<T>> request : requests.entrySet()) {
       CompletionStage<Optional<T>> result =
@@ -124,6 +149,11 @@ final class TransactionViews {
                     missing.add(
                         kind + request.getKey() + ": " + (reason == null ? "timed out" : reason));
                     return Optional.empty();
+                  })
+              .thenApply(
+                  found -> {
+                    found.ifPresent(charge);
+                    return found;
                   });
       all =
           all.thenCombine(

@@ -37,7 +37,8 @@ class OffsetPlanTest {
     Admin admin =
         AdminConnection.over(new ClusterClient(brokers, new BrokerId(1)), retries, 1).admin();
 
-    var steps = new OffsetPlan("g", null, "latest", "").steps(admin).toCompletableFuture();
+    var steps =
+        new OffsetPlan("g", null, "latest", "").steps(admin, count -> {}).toCompletableFuture();
 
     assertThatThrownBy(steps::join).hasMessageContaining("have the same hash");
   }

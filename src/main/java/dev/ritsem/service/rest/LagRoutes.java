@@ -64,8 +64,9 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
   }
 
   private CompletionStage<HttpReply> groups(HttpCall call, String prefix) {
+    Executor ofUser = turns.apply(call.owner());
     return monitor
-        .groupNames(group -> mayDescribe(call, group))
+        .groupNames(group -> mayDescribe(call, group), ofUser)
         .thenApplyAsync(
             names -> {
               if (!names.missing().isEmpty()) {
@@ -83,7 +84,7 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
                   shown,
                   group -> describe(call, prefix, group, Map.of()));
             },
-            turns.apply(call.owner()));
+            ofUser);
   }
 
   private CompletionStage<GroupLag> group(

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -104,9 +105,14 @@ public final class ClusterMonitor {
     return groups.names(state, wanted);
   }
 
-  /** The same for many callers at once: they share a listing that begins after their call. */
-  public CompletionStage<GroupReader.Names> groupNames(Predicate<String> wanted) {
-    return listing.names(wanted);
+  /**
+   * The same for many callers at once: they share a listing that begins after their call. The
+   * result has no names if any is missing.
+   *
+   * @param turns of the caller; test the groups
+   */
+  public CompletionStage<GroupReader.Names> groupNames(Predicate<String> wanted, Executor turns) {
+    return listing.names(wanted, turns);
   }
 
   /** The lag of all groups, the largest first. Joins a reading that is in progress. */

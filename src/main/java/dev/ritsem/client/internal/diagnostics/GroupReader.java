@@ -1,6 +1,5 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.SingleFlight;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
@@ -28,7 +27,6 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -258,22 +256,14 @@ public final class GroupReader {
 
   /** The names of the wanted groups. Other groups do not count against the limit. */
   public CompletionStage<Names> names(ClusterState state, Predicate<String> wanted) {
-    return names(
-        state, broker -> reader.partQueries().groupsAt(broker, Set.of(), Set.of()), wanted);
+    return listing
+        .read(state, wanted, GroupReader::bytesOfName, OperationLimit.LISTED_NAMES.bytes())
+        .thenApply(found -> new Names(List.copyOf(found.groups().keySet()), found.missing()));
   }
 
-  /** The same from the brokers' responses. */
-  static CompletionStage<Names> names(
-      ClusterState state,
-      Function<BrokerId, CompletionStage<List<ListedGroup>>> responses,
-      Predicate<String> wanted) {
-    return ListedGroups.read(
-            state,
-            responses,
-            wanted,
-            id -> BYTES_PER_NAME + (long) Character.BYTES * id.length(),
-            OperationLimit.LISTED_NAMES.bytes())
-        .thenApply(found -> new Names(List.copyOf(found.groups().keySet()), found.missing()));
+  /** What a name counts against {@link OperationLimit#LISTED_NAMES}. */
+  static long bytesOfName(String group) {
+    return BYTES_PER_NAME + (long) Character.BYTES * group.length();
   }
 
   private CompletionStage<List<GroupLag>> lags(

@@ -4,11 +4,13 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
+import dev.ritsem.client.internal.diagnostics.GroupReader.Names;
 import dev.ritsem.wire.routing.ClusterQueries;
 import dev.ritsem.wire.routing.OnlyGroupTag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -31,6 +33,8 @@ final class ListedGroups {
 
   /** Of all longer IDs of one broker. A node keeps several readings, each with a copy of them. */
   private static final int LONG_IDS_CHARACTERS_MAX = 250_000;
+
+  private static final String TOO_MANY = "all nodes: they are too many " + GroupLags.FOR_THIS_HEAP;
 
   private final ClusterReader reader;
 
@@ -53,27 +57,46 @@ final class ListedGroups {
   record Listing(Map<String, Listed> groups, List<String> missing, long bytes) {}
 
   /**
+   * The IDs of the groups of the brokers that respond.
+   *
+   * @param missing why there may be more
+   */
+  record AllIds(Map<Integer, List<String>> byBroker, List<String> missing) {
+    /**
+     * The wanted IDs, within the limits of {@link #read}. Gives up at the first that exceeds one.
+     */
+    Names allOrNone(Predicate<String> wanted, ToLongFunction<String> bytesOf, long bytesMax) {
+      if (!missing.isEmpty()) {
+        return new Names(List.of(), missing);
+      }
+      Set<String> chosen = new HashSet<>();
+      long bytes = 0;
+      for (Map.Entry<Integer, List<String>> broker : byBroker.entrySet()) {
+        long characters = 0;
+        for (String id : broker.getValue()) {
+          if (wanted.test(id)) {
+            characters += charactersIfLong(id);
+            bytes += chosen.add(id) ? bytesOf.applyAsLong(id) : 0;
+            if (characters > LONG_IDS_CHARACTERS_MAX) {
+              return new Names(List.of(), List.of(tooManyLongIds(broker.getKey())));
+            }
+            if (bytes > bytesMax) {
+              return new Names(List.of(), List.of(TOO_MANY));
+            }
+          }
+        }
+      }
+      return new Names(List.copyOf(chosen), List.of());
+    }
+  }
+
+  /**
    * @param wanted other groups take no room
    * @param bytesOf what a group with this ID costs the caller
    * @param bytesMax for the groups of all brokers; a {@link GroupRoom} chooses those that fit
    */
   CompletionStage<Listing> read(
       ClusterState state, Predicate<String> wanted, ToLongFunction<String> bytesOf, long bytesMax) {
-    return read(
-        state,
-        broker -> reader.partQueries().groupsAt(broker, Set.of(), Set.of()),
-        wanted,
-        bytesOf,
-        bytesMax);
-  }
-
-  /** The same from the brokers' responses, which several listings may share. */
-  static CompletionStage<Listing> read(
-      ClusterState state,
-      Function<BrokerId, CompletionStage<List<ListedGroup>>> responses,
-      Predicate<String> wanted,
-      ToLongFunction<String> bytesOf,
-      long bytesMax) {
     Map<String, Listed> listed = new ConcurrentHashMap<>();
     AtomicInteger leftOut = new AtomicInteger();
     GroupRoom room =
@@ -89,15 +112,51 @@ final class ListedGroups {
           listed.put(one.group(), one);
           room.add(one.group(), bytesOf.applyAsLong(one.group()));
         };
+    return askAll(
+            state, reader.partQueries(), (broker, groups) -> addAll(broker, groups, wanted, add))
+        .thenApply(
+            missing -> {
+              long bytes = room.trim();
+              if (leftOut.get() > 0) {
+                missing.add(
+                    "%s, so %s left out"
+                        .formatted(TOO_MANY, HealthRules.count(leftOut.get(), "is", "are")));
+              }
+              return new Listing(listed, missing, bytes);
+            });
+  }
+
+  /** The IDs of all groups, however long the brokers take. */
+  CompletionStage<AllIds> allIds(ClusterState state) {
+    Map<Integer, List<String>> byBroker = new ConcurrentHashMap<>();
+    return askAll(
+            state,
+            reader.queries(),
+            (broker, groups) -> {
+              byBroker.put(broker, groups.stream().map(ListedGroup::groupId).toList());
+              return List.of();
+            })
+        .thenApply(missing -> new AllIds(byBroker, List.copyOf(missing)));
+  }
+
+  /**
+   * Asks the running brokers for their groups, and returns why some are missing.
+   *
+   * @param add takes the groups of a broker, and returns why it has left some out
+   */
+  private static CompletionStage<List<String>> askAll(
+      ClusterState state,
+      ClusterQueries queries,
+      BiFunction<Integer, List<ListedGroup>, List<String>> add) {
     CompletionStage<List<String>> all =
         CompletableFuture.completedFuture(new ArrayList<>(withoutCoordinator(state)));
     for (Broker broker : state.brokers().values()) {
       if (broker.up()) {
         // Each response is added when it arrives, so that none waits for a slow broker.
         CompletionStage<List<String>> missing =
-            responses
-                .apply(new BrokerId(broker.id()))
-                .thenApply(groups -> addAll(broker.id(), groups, wanted, add))
+            queries
+                .groupsAt(new BrokerId(broker.id()), Set.of(), Set.of())
+                .thenApply(groups -> add.apply(broker.id(), groups))
                 .exceptionally(
                     failure ->
                         List.of(
@@ -112,17 +171,7 @@ final class ListedGroups {
                 });
       }
     }
-    return all.thenApply(
-        missing -> {
-          long bytes = room.trim();
-          if (leftOut.get() > 0) {
-            missing.add(
-                "all nodes: they are too many %s, so %s left out"
-                    .formatted(
-                        GroupLags.FOR_THIS_HEAP, HealthRules.count(leftOut.get(), "is", "are")));
-          }
-          return new Listing(listed, missing, bytes);
-        });
+    return all;
   }
 
   /** One group, from its coordinator alone. */
@@ -183,7 +232,7 @@ final class ListedGroups {
             .sorted(Comparator.comparingInt(group -> group.groupId().length()))
             .toList()) {
       String id = one.groupId();
-      characters += id.length() > USUAL_ID_CHARACTERS_MAX ? id.length() : 0;
+      characters += charactersIfLong(id);
       if (characters <= LONG_IDS_CHARACTERS_MAX) {
         add.accept(new Listed(id, one.groupState(), one.groupType(), broker));
       } else {
@@ -193,7 +242,15 @@ final class ListedGroups {
     return leftOut == 0
         ? List.of()
         : List.of(
-            "node %s: it has too many with very long IDs, of which %s left out"
-                .formatted(broker, HealthRules.count(leftOut, "is", "are")));
+            "%s, of which %s left out"
+                .formatted(tooManyLongIds(broker), HealthRules.count(leftOut, "is", "are")));
+  }
+
+  private static int charactersIfLong(String id) {
+    return id.length() > USUAL_ID_CHARACTERS_MAX ? id.length() : 0;
+  }
+
+  private static String tooManyLongIds(int broker) {
+    return "node %s: it has too many with very long IDs".formatted(broker);
   }
 }

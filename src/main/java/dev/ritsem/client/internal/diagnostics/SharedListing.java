@@ -1,41 +1,41 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.SingleFlight;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.client.internal.diagnostics.GroupReader.Names;
-import java.util.List;
-import java.util.Map;
+import dev.ritsem.client.internal.diagnostics.ListedGroups.AllIds;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Function;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The names of groups for many callers, from one listing at a time. A listing ends when all of its
- * callers have chosen their names, so a broker's response is in memory only once. It has no time
- * limit of its own, after which the next listing would add to a slow broker's work. Thread-safe.
+ * The names of groups for many callers, from one listing at a time. Each caller chooses its names
+ * in its own turn, for which the next listing does not wait. It takes the listing that is the
+ * newest by then, so callers that wait keep only one in memory. A listing has no time limit of its
+ * own, after which the next listing would add to a slow broker's work. Thread-safe.
  */
 final class SharedListing {
   private final ClusterReader reader;
   private final SingleFlight<ClusterReader, Void> listings = new SingleFlight<>();
 
-  /** The callers for the next listing. The HTTP server bounds their number. */
-  private final Queue<Caller> waiting = new ConcurrentLinkedQueue<>();
+  private final AtomicReference<Shared> shared = new AtomicReference<>(new Shared(0, null));
 
-  private record Caller(Predicate<String> wanted, CompletableFuture<Names> names) {
-    CompletableFuture<Boolean> complete(CompletionStage<Names> result) {
-      return result
-          .handle(
-              (found, failure) ->
-                  failure == null ? names.complete(found) : names.completeExceptionally(failure))
-          .toCompletableFuture();
+  /**
+   * The listing that is kept.
+   *
+   * @param callers wait for a listing or their turn, or choose
+   * @param newest null if there are no callers
+   */
+  private record Shared(int callers, @Nullable AllIds newest) {
+    Shared entered() {
+      return new Shared(callers + 1, newest);
+    }
+
+    Shared left() {
+      return new Shared(callers - 1, callers == 1 ? null : newest);
     }
   }
 
@@ -43,31 +43,30 @@ final class SharedListing {
     this.reader = reader;
   }
 
-  /** The names of the wanted groups, from a listing that begins after this call. */
-  CompletionStage<Names> names(Predicate<String> wanted) {
-    Caller caller = new Caller(wanted, new CompletableFuture<>());
-    waiting.add(caller);
-    return listings.runAfresh(reader, this::list).thenCompose(ended -> caller.names());
+  /**
+   * The names of the wanted groups, from a listing that begins after this call; none if any is
+   * missing.
+   *
+   * @param turns of the caller; test the groups
+   */
+  CompletionStage<Names> names(Predicate<String> wanted, Executor turns) {
+    shared.updateAndGet(Shared::entered);
+    return listings
+        .runAfresh(reader, this::list)
+        .thenApplyAsync(
+            ended ->
+                Objects.requireNonNull(shared.get().newest())
+                    .allOrNone(
+                        wanted, GroupReader::bytesOfName, OperationLimit.LISTED_NAMES.bytes()),
+            turns)
+        .whenComplete((names, failure) -> shared.updateAndGet(Shared::left));
   }
 
   private CompletionStage<Void> list() {
-    List<Caller> callers = Stream.generate(waiting::poll).takeWhile(Objects::nonNull).toList();
-    CompletionStage<Function<Predicate<String>, CompletionStage<Names>>> listing =
-        reader.state().thenApply(this::ask);
-    return CompletableFuture.allOf(
-        callers.stream()
-            .map(
-                caller ->
-                    caller.complete(listing.thenCompose(names -> names.apply(caller.wanted()))))
-            .toArray(CompletableFuture[]::new));
+    return reader.state().thenCompose(new ListedGroups(reader)::allIds).thenAccept(this::keep);
   }
 
-  private Function<Predicate<String>, CompletionStage<Names>> ask(ClusterState state) {
-    Map<BrokerId, CompletionStage<List<ListedGroup>>> responses = new ConcurrentHashMap<>();
-    Function<BrokerId, CompletionStage<List<ListedGroup>>> once =
-        broker ->
-            responses.computeIfAbsent(
-                broker, first -> reader.queries().groupsAt(broker, Set.of(), Set.of()));
-    return wanted -> GroupReader.names(state, once, wanted);
+  private void keep(AllIds listing) {
+    shared.updateAndGet(before -> new Shared(before.callers(), listing));
   }
 }

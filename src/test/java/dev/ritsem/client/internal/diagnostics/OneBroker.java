@@ -19,6 +19,8 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -40,6 +42,9 @@ final class OneBroker {
   /** The resources whose configs were altered. */
   final List<AlterConfigsResource> altered = new ArrayList<>();
 
+  final List<String> groups = new ArrayList<>();
+
+  ErrorCode groupsError = ErrorCode.NONE;
   ErrorCode directoriesError = ErrorCode.NONE;
 
   final ClusterReader reader =
@@ -63,6 +68,10 @@ final class OneBroker {
         yield metadata;
       }
       case ENVELOPE -> RitsemCalls.DESCRIBE_STORAGE.response(StorageReport.NONE);
+      case LIST_GROUPS ->
+          new ListGroupsResponseData()
+              .setGroups(groups.stream().map(id -> new ListedGroup().setGroupId(id)).toList())
+              .setErrorCode(groupsError.code());
       case DESCRIBE_LOG_DIRS -> directories();
       case DESCRIBE_CONFIGS -> new DescribeConfigsResponseData().setResults(configs);
       case DESCRIBE_QUORUM -> new DescribeQuorumResponseData();

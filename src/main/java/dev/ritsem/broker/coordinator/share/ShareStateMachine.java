@@ -208,7 +208,7 @@ public final class ShareStateMachine
     if (after > before && !fitsSnapshot(after, output)) {
       throw new WireException(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "The state of %s would have %d ranges of offsets, too many for one record."
+          "The state of %s would have %s ranges of offsets, too many for one record."
               .formatted(key, after));
     }
   }

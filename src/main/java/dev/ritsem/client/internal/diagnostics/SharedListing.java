@@ -55,7 +55,7 @@ final class SharedListing {
         .runAfresh(reader, this::list)
         .thenApplyAsync(
             ended ->
-                Objects.requireNonNull(shared.get().newest())
+                Objects.requireNonNull(Objects.requireNonNull(shared.get()).newest())
                     .allOrNone(
                         wanted, GroupReader::bytesOfName, OperationLimit.LISTED_NAMES.bytes()),
             turns)

@@ -106,7 +106,10 @@ public final class LogVerification implements LogWork {
         if (log.isOpen() && !segment.health().isRemoved()) {
           nextOffset = view.endOffsetOf(index);
           readBytes = 0;
-          reportedBytes = 0;
+          // The last segment can grow, so a verification that continues this one reads it again.
+          if (index < view.segmentCount() - 1) {
+            reportedBytes = 0;
+          }
         }
       }
       return new More(bytes);

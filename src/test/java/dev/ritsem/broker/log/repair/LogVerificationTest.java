@@ -45,4 +45,21 @@ class LogVerificationTest extends LogFixture {
     assertThat(continued.step()).isEqualTo(LogWork.End.DONE);
     assertThat(reported).containsExactly(log.view().sizeInBytes());
   }
+
+  @Test
+  void theLastSegmentIsNotReportedAgainIfTheLogIsClosedJustAfterIt() {
+    fill(2);
+    List<Long> reported = new ArrayList<>();
+    LogVerification overtaken = LogVerification.from(log, 0, reported::add);
+    assertThat(overtaken.step()).isInstanceOf(LogWork.More.class);
+    log.close();
+    assertThat(overtaken.step()).isEqualTo(LogWork.End.OVERTAKEN);
+    log = open(OpenState.UNKNOWN);
+
+    LogVerification continued = overtaken.continuedIn(log);
+
+    assertThat(continued.step()).isInstanceOf(LogWork.More.class);
+    assertThat(continued.step()).isEqualTo(LogWork.End.DONE);
+    assertThat(reported).containsExactly(log.view().sizeInBytes());
+  }
 }

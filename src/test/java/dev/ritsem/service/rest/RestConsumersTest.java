@@ -96,7 +96,7 @@ class RestConsumersTest {
       awaitAsserted(
           () -> {
             assertThat(rest.get(asked, groups).body()).contains("late-readers", "late-sharers");
-            assertThat(rest.get(asked, groups + "/nobody").statusCode()).isEqualTo(404);
+            assertThat(rest.get(asked, groups + "/unknown").statusCode()).isEqualTo(404);
             for (String group : List.of("/late-readers", "/late-sharers")) {
               assertThat(rest.get(asked, groups + group).body()).contains("\"state\":\"Empty\"");
               assertThat(rest.get(asked, groups + group + "/lags").body())

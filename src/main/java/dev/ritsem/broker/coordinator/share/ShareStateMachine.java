@@ -283,7 +283,9 @@ public final class ShareStateMachine
 
   @Override
   public void timer(String name, long nowMs, StateMachineOutput<ShareStateEvent> output) {
-    removeWithTopic(output);
+    if (!knowsTopic()) {
+      removeWithTopic(output);
+    }
   }
 
   /** The timer repeats the removal if the log refuses it. */

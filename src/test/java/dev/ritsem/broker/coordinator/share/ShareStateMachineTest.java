@@ -6,10 +6,13 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.StateMachineDriver;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
 import dev.ritsem.broker.coordinator.group.GroupDriver;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.InitializeShareState;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.WriteShareState;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,22 @@ class ShareStateMachineTest {
     driver.advanceMs(60_000);
 
     assertThat(driver.machine().isEmpty()).isFalse();
+  }
+
+  @Test
+  @SuppressWarnings("unchecked") // the proxy has no type arguments
+  void aLeftoverTimerDoesNotDeleteTheStateOfAKnownTopic() {
+    initializeWithTopic();
+    List<String> calls = new ArrayList<>();
+    Object output =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {StateMachineOutput.class},
+            (proxy, method, arguments) -> calls.add(method.getName()));
+
+    driver.machine().timer("unknown-topic", 0, (StateMachineOutput<ShareStateEvent>) output);
+
+    assertThat(calls).isEmpty();
   }
 
   @Test

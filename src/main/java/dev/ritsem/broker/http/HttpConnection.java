@@ -354,8 +354,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (place != null) {
       check = place;
       keepHead(context, head);
-      // Only a read shows that the client has gone. Bytes wait in front of the decoder.
-      context.pipeline().firstContext().read();
+      HttpDecoding.watchForClose(context.pipeline());
     }
     return place;
   }

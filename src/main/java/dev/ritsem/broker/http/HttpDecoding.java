@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpConstants;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -37,6 +38,9 @@ final class HttpDecoding {
    */
   private static final int READ_BYTES_MAX = HEADER_BYTES_MAX;
 
+  /** More than one read leaves waiting, also with TLS. Beyond it, the connection is closed. */
+  private static final int BACKLOG_BYTES_MAX = 4 * READ_BYTES_MAX;
+
   /** The end of a read is copied up to this length, so that it does not keep the read's buffer. */
   private static final int COPIED_BYTES_MAX = 1_024;
 
@@ -57,11 +61,43 @@ final class HttpDecoding {
             .setStrictLineParsing(true)
             .setHeadersFactory(new FewHeadersFactory())
             .setTrailersFactory(new FewHeadersFactory());
+    Backlog backlog = new Backlog();
     pipeline.addLast(
-        new WaitingBytes(),
+        new WaitingBytes(backlog),
         new LineSlicer(),
         new FlowControlHandler(),
+        backlog,
         new HttpServerCodec(config));
+  }
+
+  /**
+   * Asks for one read although no request is wanted, because only a read shows that the client has
+   * gone. Does nothing while bytes wait, or each pipelined request would add a read to them.
+   */
+  static void watchForClose(ChannelPipeline pipeline) {
+    Backlog backlog = pipeline.get(Backlog.class);
+    if (backlog != null && backlog.bytes == 0) {
+      pipeline.context(WaitingBytes.class).read();
+    }
+  }
+
+  /** Counts the bytes that were read, but have yet to reach the codec. Stands before the codec. */
+  private static final class Backlog extends ChannelInboundHandlerAdapter {
+    private int bytes;
+
+    void add(ByteBuf read) {
+      if (bytes > BACKLOG_BYTES_MAX) {
+        read.release();
+        throw new TooLongFrameException("too many bytes wait to be decoded");
+      }
+      bytes += read.readableBytes();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object slice) {
+      bytes -= ((ByteBuf) slice).readableBytes();
+      context.fireChannelRead(slice);
+    }
   }
 
   /**
@@ -69,11 +105,18 @@ final class HttpDecoding {
    * and each would wait in a buffer of its own.
    */
   private static final class WaitingBytes extends ChannelInboundHandlerAdapter {
+    private final Backlog backlog;
+
     /** Empty between reads. */
     private ByteBuf joined = Unpooled.EMPTY_BUFFER;
 
+    WaitingBytes(Backlog backlog) {
+      this.backlog = backlog;
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
+      backlog.add((ByteBuf) bytes);
       joined =
           ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), joined, (ByteBuf) bytes);
       if (context.channel().config().isAutoRead()) {

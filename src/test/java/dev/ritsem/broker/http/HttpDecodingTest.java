@@ -1,6 +1,7 @@
 package dev.ritsem.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.testing.ManualClock;
 import io.netty.buffer.ByteBuf;
@@ -11,6 +12,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -39,6 +41,21 @@ class HttpDecodingTest {
       assertThat(decoded - handled).isLessThan(500);
       channel.config().setAutoRead(true);
     }
+  }
+
+  @Test
+  void bytesThatArriveUnaskedCannotPileUp() {
+    HttpDecoding.addTo(channel.pipeline());
+    channel.config().setAutoRead(false);
+
+    assertThatThrownBy(
+            () -> {
+              for (int read = 0; read < 100; read++) {
+                channel.writeInbound(Unpooled.wrappedBuffer(new byte[16_384]));
+              }
+            })
+        .isInstanceOf(TooLongFrameException.class);
+    channel.finishAndReleaseAll();
   }
 
   @Test

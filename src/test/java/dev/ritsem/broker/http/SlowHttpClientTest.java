@@ -8,6 +8,7 @@ import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.Seeds;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -51,57 +52,53 @@ class SlowHttpClientTest {
 
   /** Serves the channel with a connection of the HTTP server. */
   private void open() {
+    channel.freezeTime();
+    channel.pipeline().addLast(new HttpServerCodec(), new HttpConnection(parts()));
+    channel.pipeline().fireChannelActive();
+  }
+
+  private HttpConnection.Parts parts() {
     HttpLogin login =
         HttpLogin.of(
             NodeSettings.of(Map.of("listeners", "PLAINTEXT://localhost:0")),
             (user, mechanism) -> null,
             SystemClock.INSTANCE);
-    channel.freezeTime();
-    channel
-        .pipeline()
-        .addLast(
-            new HttpServerCodec(),
-            new HttpConnection(
-                new HttpConnection.Parts(
-                    new HttpRoutes(
-                        List.of(
-                            HttpRoute.get("/text", "A text.")
-                                .forEveryone()
-                                .answer(
-                                    call ->
-                                        HttpReply.text("text/plain", "x".repeat(RESPONSE_BYTES))),
-                            HttpRoute.get("/long", "A long text.")
-                                .forEveryone()
-                                .answer(
-                                    call ->
-                                        new HttpReply.LongText(
-                                            "text/plain", List.of("x").iterator(), HELD_BYTES)),
-                            HttpRoute.get("/events", "An event.")
-                                .forEveryone()
-                                .answer(
-                                    call ->
-                                        new HttpReply.Events(
-                                            stream ->
-                                                stream.send("event", new byte[RESPONSE_BYTES]))),
-                            HttpRoute.get("/fault", "An error.")
-                                .answer(
-                                    call -> {
-                                      throw HttpException.badRequest("x");
-                                    }))),
-                    new HttpUsers(
-                        login,
-                        new HttpSessions(Seeds.random(1), SystemClock.INSTANCE),
-                        new FairExecutor(Runnable::run, 1),
-                        FairExecutor.inOrder(Runnable::run),
-                        0),
-                    new SiteCheck(Set.of("localhost"), Set.of(), true),
-                    new OpenConnections(),
-                    workers,
-                    new UserLimit("requests", 1, 1),
-                    memory,
-                    new BodyTurns(1),
-                    null)));
-    channel.pipeline().fireChannelActive();
+    return new HttpConnection.Parts(
+        new HttpRoutes(
+            List.of(
+                HttpRoute.get("/text", "A text.")
+                    .forEveryone()
+                    .answer(call -> HttpReply.text("text/plain", "x".repeat(RESPONSE_BYTES))),
+                HttpRoute.get("/long", "A long text.")
+                    .forEveryone()
+                    .answer(
+                        call ->
+                            new HttpReply.LongText(
+                                "text/plain", List.of("x").iterator(), HELD_BYTES)),
+                HttpRoute.get("/events", "An event.")
+                    .forEveryone()
+                    .answer(
+                        call ->
+                            new HttpReply.Events(
+                                stream -> stream.send("event", new byte[RESPONSE_BYTES]))),
+                HttpRoute.get("/fault", "An error.")
+                    .answer(
+                        call -> {
+                          throw HttpException.badRequest("x");
+                        }))),
+        new HttpUsers(
+            login,
+            new HttpSessions(Seeds.random(1), SystemClock.INSTANCE),
+            new FairExecutor(Runnable::run, 1),
+            FairExecutor.inOrder(Runnable::run),
+            0),
+        new SiteCheck(Set.of("localhost"), Set.of(), true),
+        new OpenConnections(),
+        workers,
+        new UserLimit("requests", 1, 1),
+        memory,
+        new BodyTurns(1),
+        null);
   }
 
   private void pass() {
@@ -253,6 +250,66 @@ class SlowHttpClientTest {
     channel.runPendingTasks();
     assertThat(channel.outboundMessages()).hasSize(6);
     channel.finishAndReleaseAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET /text", "GET /fault", "GET /missing", "POST /login", "POST /logout"})
+  void theSocketIsReadNoFasterThanPipelinedRequestsAreAnswered(String line) {
+    memory.limitTo(1_000_000);
+    PipeliningClient socket = new PipeliningClient(line);
+    channel.pipeline().addLast(socket);
+    HttpDecoding.addTo(channel.pipeline());
+    channel.pipeline().addLast(new FlowControlHandler(), new HttpConnection(parts()));
+
+    for (int round = 0; round < 20; round++) {
+      socket.sendIfAsked();
+      assertThat(socket.requests - socket.responses).isLessThanOrEqualTo(400);
+      socket.receive();
+      channel.runPendingTasks();
+    }
+
+    assertThat(channel.isOpen()).isTrue();
+    assertThat(socket.responses).isGreaterThan(5);
+    channel.finishAndReleaseAll();
+  }
+
+  /** Has 200 more requests whenever the server reads. */
+  private final class PipeliningClient extends ChannelOutboundHandlerAdapter {
+    private final String request;
+    private final List<ChannelPromise> unread = new ArrayList<>();
+    private boolean isAsked = true;
+    private int requests;
+    private int responses;
+
+    PipeliningClient(String line) {
+      this.request = line + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: x\r\n\r\n";
+    }
+
+    @Override
+    public void read(ChannelHandlerContext context) {
+      isAsked = true;
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
+      responses += ((ByteBuf) bytes).toString(StandardCharsets.US_ASCII).startsWith("HTTP") ? 1 : 0;
+      ReferenceCountUtil.release(bytes);
+      unread.add(promise);
+    }
+
+    void sendIfAsked() {
+      if (isAsked) {
+        isAsked = false;
+        requests += 200;
+        send(request.repeat(200));
+      }
+    }
+
+    void receive() {
+      List<ChannelPromise> received = List.copyOf(unread);
+      unread.clear();
+      received.forEach(ChannelPromise::trySuccess);
+    }
   }
 
   /** TLS keeps a connection open for a while whose client does not read. */

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.metadata.controller.DuplicateNames;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,9 @@ public record ConfigAlteration(String topic, List<ConfigOperation> operations, b
    * @param value ignored for DELETE; must not be null for the others
    */
   public record ConfigOperation(String key, OperationType type, @Nullable String value) {
+    /** The longest string of the protocol. Only appending can exceed it. */
+    private static final int VALUE_BYTES_MAX = Short.MAX_VALUE;
+
     /**
      * Checks the operations on one resource, whatever its kind is.
      *
@@ -83,7 +87,7 @@ public record ConfigAlteration(String topic, List<ConfigOperation> operations, b
      * The config's value after this operation; null if it is reset.
      *
      * @param list the elements before the operation; null if the config is not a list
-     * @throws WireException INVALID_CONFIG if the operation needs a list
+     * @throws WireException INVALID_CONFIG if the operation needs a list, or makes it too long
      */
     public @Nullable String applyTo(@Nullable String list) {
       if (type == OperationType.DELETE || type == OperationType.SET) {
@@ -101,7 +105,15 @@ public record ConfigAlteration(String topic, List<ConfigOperation> operations, b
       } else {
         elements.removeAll(named);
       }
-      return String.join(",", elements);
+      String joined = String.join(",", elements);
+      if (type == OperationType.APPEND
+          && joined.getBytes(StandardCharsets.UTF_8).length > VALUE_BYTES_MAX) {
+        throw new WireException(
+            ErrorCode.INVALID_CONFIG,
+            "The value of %s would exceed the maximum size of %s bytes."
+                .formatted(key, VALUE_BYTES_MAX));
+      }
+      return joined;
     }
 
     /** The elements of a list, in order. A set, because a client may send very many. */

@@ -14,9 +14,9 @@ import dev.ritsem.broker.metadata.controller.EventWrites;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -214,23 +214,30 @@ class TopicConfigChangesTest {
   }
 
   @Test
-  void aListCannotGrowBeyondTheSizeOfAWrite() {
-    int members = EventWrites.BYTES_MAX / 9 / "m0000000,".length();
-    for (int round = 0; round < 2; round++) {
-      assertThat(alter(op("many.members", OperationType.APPEND, members(round, members))).error())
-          .isEqualTo(ErrorCode.NONE);
-    }
-    String before = cluster.topic("a").configs().get("many.members");
+  void theConfigsOfATopicCannotExceedTheSizeOfAWrite() {
+    String list = "m".repeat(EventWrites.BYTES_MAX / 2);
 
-    assertThat(alter(op("many.members", OperationType.APPEND, members(2, members * 2))).error())
+    assertThat(alter(op("many.members", OperationType.SET, list)).error())
         .isEqualTo(ErrorCode.POLICY_VIOLATION);
-    assertThat(cluster.topic("a").configs()).containsEntry("many.members", before);
+    assertThat(cluster.topic("a").configs()).doesNotContainKey("many.members");
   }
 
-  private static String members(int round, int count) {
-    return IntStream.range(0, count)
-        .mapToObj(i -> "m%d%06d".formatted(round, i))
-        .collect(Collectors.joining(","));
+  @Test
+  void listsCannotTogetherGrowBeyondTheTextOfARequest() {
+    String list = "m".repeat(30_000);
+    List<ConfigAlteration> appends = new ArrayList<>();
+    while (appends.size() * list.length() <= RequestLimits.TEXT_CHARS_MAX) {
+      NewTopic topic = new NewTopic("t" + appends.size(), 1, 1, Map.of("many.members", list));
+      cluster.commit(cluster.core.decide(cluster.image, new CreateTopics(List.of(topic), false)));
+      appends.add(
+          incremental(topic.name(), List.of(op("many.members", OperationType.APPEND, "n"))));
+    }
+
+    assertThatThrownBy(() -> alter(appends)).hasMessageContaining("excessively large");
+    assertThat(cluster.topic("t0").configs()).containsEntry("many.members", list);
+    assertThat(alter(appends.subList(0, 2)))
+        .extracting(TopicResult::error)
+        .containsOnly(ErrorCode.NONE);
   }
 
   private static ConfigOperation op(String key, OperationType type, @Nullable String value) {
@@ -238,12 +245,12 @@ class TopicConfigChangesTest {
   }
 
   private TopicResult alter(ConfigOperation... operations) {
-    return cluster
-        .commit(
-            cluster.core.decide(
-                cluster.image,
-                new AlterTopicConfigs(List.of(incremental("a", List.of(operations))), false)))
-        .get(0);
+    return alter(List.of(incremental("a", List.of(operations)))).get(0);
+  }
+
+  private List<TopicResult> alter(List<ConfigAlteration> alterations) {
+    return cluster.commit(
+        cluster.core.decide(cluster.image, new AlterTopicConfigs(alterations, false)));
   }
 
   private void assertRefused(ErrorCode error, String message, ConfigOperation... operations) {

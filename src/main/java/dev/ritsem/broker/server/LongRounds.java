@@ -47,7 +47,8 @@ public final class LongRounds {
     private Round(ScheduledExecutorService loop) {
       this.loop = loop;
       this.addresses =
-          FairExecutor.inOrder(turn -> culprits.place(loop, BEFORE_LOGIN).execute(turn), 1);
+          FairExecutor.inOrder(
+              turn -> culprits.place(loop, BEFORE_LOGIN).execute(turn), SlowClients.LOGIN_TURNS);
     }
 
     /**

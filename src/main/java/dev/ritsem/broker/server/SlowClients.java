@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 public final class SlowClients {
   public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  /**
+   * The turns of {@link LongRounds#BEFORE_LOGIN} in a round, besides that of a user. They are
+   * short, a login needs several, and all new connections share them.
+   */
+  static final int LOGIN_TURNS = 4;
+
   private static final long LONG_TURN_NANOS = 5 * TURN_NANOS;
   private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -28,7 +34,8 @@ public final class SlowClients {
 
   private final Clock clock;
   private final Map<String, Long> slowUntil = new ConcurrentHashMap<>();
-  private final Map<ScheduledExecutorService, Turns> turns = new ConcurrentHashMap<>();
+  private final Map<ScheduledExecutorService, Turns> userTurns = new ConcurrentHashMap<>();
+  private final Map<ScheduledExecutorService, Turns> loginTurns = new ConcurrentHashMap<>();
 
   public SlowClients(Clock clock) {
     this.clock = clock;
@@ -70,18 +77,23 @@ public final class SlowClients {
 
   /** A place for one turn, which can be given up. */
   public FairExecutor.Place place(ScheduledExecutorService loop, String account) {
-    return turns.computeIfAbsent(loop, Turns::new).place(account);
+    Turns turns =
+        account.equals(LongRounds.BEFORE_LOGIN)
+            ? loginTurns.computeIfAbsent(loop, first -> new Turns(loop, LOGIN_TURNS))
+            : userTurns.computeIfAbsent(loop, first -> new Turns(loop, 1));
+    return turns.place(account);
   }
 
   /** The turns of one account on one loop. They wait here during a rest, and hold up no others. */
   private static final class AccountLane implements Executor {
-    private final FairExecutor waiting = FairExecutor.inOrder(this, 1);
+    private final FairExecutor waiting;
     private final Turns turns;
     private final String account;
 
     private volatile boolean hasNext;
 
     AccountLane(Turns turns, String account) {
+      this.waiting = FairExecutor.inOrder(this, turns.perRound);
       this.turns = turns;
       this.account = account;
     }
@@ -112,7 +124,8 @@ public final class SlowClients {
   /** Runs turns on one loop. After a long one, the other connections get about as much time. */
   private final class Turns implements Executor {
     private final ScheduledExecutorService loop;
-    private final FairExecutor accounts = FairExecutor.inOrder(this, 1);
+    private final int perRound;
+    private final FairExecutor accounts;
 
     /** Of the accounts that have turns waiting. */
     private final Map<String, AccountLane> lanes = new ConcurrentHashMap<>();
@@ -120,8 +133,10 @@ public final class SlowClients {
     /** When the pause after a long turn ends; null without one. Used on the loop. */
     private @Nullable Long pausedUntil;
 
-    Turns(ScheduledExecutorService loop) {
+    Turns(ScheduledExecutorService loop, int perRound) {
       this.loop = loop;
+      this.perRound = perRound;
+      this.accounts = FairExecutor.inOrder(this, perRound);
     }
 
     FairExecutor.Place place(String account) {

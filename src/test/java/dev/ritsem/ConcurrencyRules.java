@@ -42,6 +42,7 @@ class ConcurrencyRules {
           "broker/metrics/",
           // Shared limits and caches, which event loops must query without waiting.
           "base/concurrent/FairExecutor",
+          "base/concurrent/FairPlaces",
           "base/concurrent/Lazy",
           "base/concurrent/PrefixExecutor",
           "base/limit/BackgroundWork",

@@ -59,6 +59,8 @@ public final class ConsoleService implements Service {
   private static List<HttpRoute> paths(
       ServiceContext node, ClusterMonitor monitor, Executor threads) {
     Executor searching = IdleThreads.of("ritsem-console-search", THREADS);
+    // On the same threads, each response would wait for a slow step and count against its user.
+    Executor responses = IdleThreads.of("ritsem-console-responses", THREADS);
     List<HttpRoute> paths =
         new ArrayList<>(
             ConsoleRoutes.of(
@@ -68,7 +70,7 @@ public final class ConsoleService implements Service {
                 new RecordBrowser(
                     node.brokers(),
                     node.nodeId(),
-                    searching,
+                    responses,
                     new UserThreads(searching, THREADS, node.clock()::nanoTime)::of,
                     node.clock()),
                 node.memory(),

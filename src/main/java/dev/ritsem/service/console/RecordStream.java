@@ -3,7 +3,7 @@ package dev.ritsem.service.console;
 import dev.ritsem.base.ShellWords;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.base.limit.Limiter;
+import dev.ritsem.base.concurrent.FairPlaces;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.SharedBudget;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -39,12 +40,16 @@ import org.jspecify.annotations.Nullable;
  * Sends a page of records to one client, with interim results during a long search. After each step
  * the search rests as long as the step took, so that it never takes more than half of a thread. It
  * ends when the client leaves.
+ *
+ * <p>Only the memory budget and the connections limit the searches of all users together. Their
+ * steps wait for a place, which goes to the user whose steps have taken the least time.
  */
 final class RecordStream {
-  private static final int SEARCHES_MAX = 32;
   private static final int SEARCHES_OF_USER_MAX = 8;
 
   /** A step holds a whole batch, and goes on after its client has left. */
+  private static final int STEPS_MAX = 32;
+
   private static final int STEPS_OF_USER_MAX = 2;
 
   private static final int RECORDS_MAX = 1_000;
@@ -55,6 +60,7 @@ final class RecordStream {
   private final BooleanSupplier mayRead;
   private final EventStream stream;
   private final Clock clock;
+  private final SearchTime time;
 
   private final Searches searches;
   private final String owner;
@@ -65,19 +71,23 @@ final class RecordStream {
    */
   private volatile @Nullable CompletionStage<RecordPager> search;
 
-  /** For the page so far, which the search keeps between its steps. */
+  /** The place of a step that has yet to begin. Whoever takes it from here must free it. */
+  private final AtomicReference<FairPlaces.@Nullable Place> nextPlace = new AtomicReference<>();
+
+  /** For the pager and the page so far, which the search keeps between its steps. */
   private final SharedBudget<String>.Claim kept;
 
-  /** The size of that page. A step pins it, because a cancellation does not end the step. */
-  private long pageBytes;
+  /** Their size. A step pins it, because a cancellation does not end the step. */
+  private long keptBytes;
 
+  private long pagerBytes;
   private long sentNanos;
 
   /** The searches of one node, and their steps in progress, by user. */
   static final class Searches {
     private final SharedBudget<String> running =
-        new SharedBudget<>(SEARCHES_MAX, SEARCHES_OF_USER_MAX);
-    private final Limiter<String> steps = new Limiter<>();
+        new SharedBudget<>(Integer.MAX_VALUE, SEARCHES_OF_USER_MAX);
+    private final FairPlaces steps = new FairPlaces(STEPS_MAX, STEPS_OF_USER_MAX);
     private final MemoryBudget budget;
 
     Searches(MemoryBudget budget) {
@@ -90,12 +100,14 @@ final class RecordStream {
       CompletionStage<RecordPager> search,
       EventStream stream,
       Clock clock,
+      SearchTime time,
       Searches searches,
       String owner) {
     this.mayRead = mayRead;
     this.search = search;
     this.stream = stream;
     this.clock = clock;
+    this.time = time;
     this.searches = searches;
     this.owner = owner;
     this.sentNanos = clock.nanoTime();
@@ -147,6 +159,7 @@ final class RecordStream {
             decoder(call, "values"));
     // A step can outlast the connection, so the search must not keep the call.
     RequestAccess access = call.access();
+    SearchTime time = new SearchTime(records.threadsOf(access.account()), clock);
     return new HttpReply.Events(
         stream ->
             new RecordStream(
@@ -159,9 +172,11 @@ final class RecordStream {
                                     state,
                                     query,
                                     schemas.apply(access),
-                                    timersOf(stream))),
+                                    timersOf(stream),
+                                    time)),
                     stream,
                     clock,
+                    time,
                     searches,
                     call.owner())
                 .begin());
@@ -209,8 +224,38 @@ final class RecordStream {
   private void begin() {
     stream.onClose(this::forget);
     stream.onClose(
-        searches.running.claim(owner, 1, () -> cancel("too many searches are running"))::release);
-    step();
+        searches.running.claim(owner, 1, () -> cancel("its user has too many searches running"))
+            ::release);
+    CompletionStage<RecordPager> created = search;
+    if (created != null) {
+      Callbacks.onComplete(
+          created,
+          (pager, failure) -> {
+            if (failure != null) {
+              fail(failure);
+            } else {
+              pagerBytes = pager.bytesInMemory();
+              keep(0);
+              awaitPlace();
+            }
+          });
+    }
+  }
+
+  private void awaitPlace() {
+    if (!stream.isReady()) {
+      stream.later(POLL, this::awaitPlace);
+      return;
+    }
+    FairPlaces.Place place =
+        searches.steps.place(owner, () -> stream.later(Duration.ZERO, this::step));
+    nextPlace.set(place);
+    if (search == null) {
+      leavePlace();
+    }
+    if (place.enter()) {
+      step();
+    }
   }
 
   private void step() {
@@ -218,33 +263,30 @@ final class RecordStream {
     if (running == null) {
       return;
     }
-    if (!stream.isReady()) {
-      stream.later(POLL, this::step);
-      return;
-    }
     // A search can outlast the permission.
     if (!mayRead.getAsBoolean()) {
       fail(RequestAccess.refusal(AclOperation.READ, ResourceType.TOPIC));
       return;
     }
-    if (!searches.steps.tryAcquire(owner, 1, SEARCHES_MAX, STEPS_OF_USER_MAX)) {
-      stream.later(POLL, this::step);
+    FairPlaces.Place place = nextPlace.getAndSet(null);
+    if (place == null) {
       return;
     }
-    long begin = clock.nanoTime();
+    long begin = time.nanos();
     kept.resize(0);
-    SharedBudget<String>.Claim inStep = searches.budget.transients().pin(owner, pageBytes);
+    SharedBudget<String>.Claim inStep = searches.budget.transients().pin(owner, keptBytes);
     PeakMemory memory = new PeakMemory(searches.budget.transients(), owner);
     Callbacks.onComplete(
         running.thenCompose(pager -> pager.next(memory)),
         (page, failure) -> {
-          searches.steps.release(owner, 1);
+          long tookNanos = time.nanos() - begin;
+          place.finish(tookNanos);
           inStep.release();
           try (memory) {
             if (failure != null) {
               fail(failure);
             } else {
-              advance(page, Duration.ofNanos(clock.nanoTime() - begin));
+              advance(page, Duration.ofNanos(tookNanos));
             }
           } catch (RuntimeException e) {
             fail(HttpException.logged(e));
@@ -252,10 +294,14 @@ final class RecordStream {
         });
   }
 
+  private void keep(long pageBytes) {
+    keptBytes = pagerBytes + pageBytes;
+    kept.resize(keptBytes);
+  }
+
   private void advance(RecordPage page, Duration took) {
     if (!page.done()) {
-      pageBytes = page.bytesInMemory();
-      kept.resize(pageBytes);
+      keep(page.bytesInMemory());
     }
     if (search == null) {
       return;
@@ -268,13 +314,21 @@ final class RecordStream {
       forget();
       stream.end();
     } else {
-      stream.later(took, this::step);
+      stream.later(took, this::awaitPlace);
     }
   }
 
   private void forget() {
     search = null;
     kept.release();
+    leavePlace();
+  }
+
+  private void leavePlace() {
+    FairPlaces.Place place = nextPlace.getAndSet(null);
+    if (place != null) {
+      place.leave();
+    }
   }
 
   private void cancel(String reason) {

@@ -11,6 +11,7 @@ import dev.ritsem.broker.http.UserLimit;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.testing.ManualClock;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -34,29 +36,110 @@ class RecordStreamTest {
 
   private final MemoryBudget memory = new MemoryBudget(100_000_000);
   private final ManualClock clock = new ManualClock(0);
-  private final CompletableFuture<ApiMessage> fetch = new CompletableFuture<>();
-  private final Client client = new Client();
+  private final RecordStream.Searches searches = new RecordStream.Searches(memory);
+
+  /** The fetches in progress, the oldest first. */
+  private final Queue<Fetch> fetches = new ArrayDeque<>();
+
+  /** The tasks for the server's threads. */
+  private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+  private record Fetch(String user, CompletableFuture<ApiMessage> response) {
+    void fail() {
+      response.completeExceptionally(new IllegalArgumentException("the fetch has failed"));
+    }
+  }
 
   @Test
   void aPageIsChargedUntilItsStepEndsAlsoIfTheClientHasLeft() {
-    beginSearch();
+    Client client = beginSearch("ada");
     long page = memory.transients().used();
     assertThat(page).isPositive();
-    client.steps.remove().run();
 
-    client.onClose.forEach(Runnable::run);
+    client.leave();
     assertThat(memory.transients().used()).isGreaterThanOrEqualTo(page);
 
-    fetch.completeExceptionally(new IllegalArgumentException("the fetch has failed"));
+    fetches.remove().fail();
     assertThat(memory.transients().used()).isZero();
   }
 
-  private void beginSearch() {
+  @Test
+  void searchesOfOtherUsersDoNotCancelASearch() {
+    Client light = beginSearch("light");
+
+    List<Client> others = beginSearchesOfUsers(120);
+
+    assertThat(light.events).isEmpty();
+    assertThat(others).allSatisfy(other -> assertThat(other.events).isEmpty());
+    assertThat(fetches).hasSize(32);
+  }
+
+  @Test
+  void theNinthSearchOfAUserCancelsItsOldest() {
+    List<Client> clients = IntStream.range(0, 9).mapToObj(i -> beginSearch("ada")).toList();
+
+    assertThat(clients.get(0).events).singleElement().asString().contains("too many searches");
+    assertThat(clients.subList(1, 9)).allSatisfy(other -> assertThat(other.events).isEmpty());
+    assertThat(fetches).hasSize(2);
+  }
+
+  @Test
+  void aLightUserGetsTheNextPlaceAheadOfUsersWithSlowSteps() {
+    beginSearchesOfUsers(120);
+    for (int i = 0; i < 120; i++) {
+      clock.advanceMs(1_000);
+      Fetch slow = fetches.remove();
+      slow.fail();
+      beginSearch(slow.user());
+    }
+
+    beginSearch("light");
+    // One place for the offsets, and one for the records.
+    for (int i = 0; i < 2; i++) {
+      fetches.remove().fail();
+      runTasks();
+    }
+
+    assertThat(fetches).extracting(Fetch::user).contains("light");
+  }
+
+  @Test
+  void aWaitingSearchIsChargedAndLeavesNothingBehind() {
+    List<Client> running = beginSearchesOfUsers(32);
+    Client waiting = beginSearch("waiting");
+    Client admitted = beginSearch("admitted");
+    assertThat(memory.transients().byOwner()).containsKeys("User:waiting", "User:admitted");
+
+    waiting.leave();
+    fetches.remove().fail();
+    admitted.leave();
+    running.forEach(Client::leave);
+    while (!fetches.isEmpty()) {
+      fetches.remove().fail();
+    }
+
+    assertThat(memory.transients().used()).isZero();
+    beginSearchesOfUsers(32);
+    assertThat(fetches).hasSize(32);
+  }
+
+  private List<Client> beginSearchesOfUsers(int count) {
+    return IntStream.range(0, count).mapToObj(i -> beginSearch("user" + i)).toList();
+  }
+
+  /** A limited number, so that a search that polls cannot hang a test. */
+  private void runTasks() {
+    for (int left = 1_000; left > 0 && !tasks.isEmpty(); left--) {
+      tasks.remove().run();
+    }
+  }
+
+  private Client beginSearch(String user) {
     HttpReply reply =
         RecordStream.open(
-            LimitedCalls.of("ada", Map.of("topic", TOPIC), new UserLimit("requests", 10, 10)),
+            LimitedCalls.of(user, Map.of("topic", TOPIC), new UserLimit("requests", 10, 10)),
             new RecordBrowser(
-                (broker, api, request, version) -> respond(request),
+                (broker, api, request, version) -> respond(user, request),
                 new BrokerId(1),
                 Runnable::run,
                 clock),
@@ -67,8 +150,11 @@ class RecordStreamTest {
                 Runnable::run),
             access -> null,
             clock,
-            new RecordStream.Searches(memory));
+            searches);
+    Client client = new Client();
     ((HttpReply.Events) reply).begin().accept(client);
+    runTasks();
+    return client;
   }
 
   private static ClusterState state() {
@@ -79,9 +165,11 @@ class RecordStreamTest {
   }
 
   /** The partition has one record. */
-  private CompletionStage<ApiMessage> respond(ApiMessage request) {
+  private CompletionStage<ApiMessage> respond(String user, ApiMessage request) {
     if (!(request instanceof ListOffsetsRequestData lookup)) {
-      return fetch;
+      Fetch fetch = new Fetch(user, new CompletableFuture<>());
+      fetches.add(fetch);
+      return fetch.response();
     }
     long timestamp = lookup.topics().get(0).partitions().get(0).timestamp();
     var partition =
@@ -92,12 +180,20 @@ class RecordStreamTest {
         new ListOffsetsResponseData().setTopics(List.of(topic)));
   }
 
-  private static final class Client implements EventStream {
-    private final Queue<Runnable> steps = new ArrayDeque<>();
+  private final class Client implements EventStream {
+    private final List<String> events = new ArrayList<>();
     private final List<Runnable> onClose = new ArrayList<>();
+    private boolean isClosed;
+
+    void leave() {
+      isClosed = true;
+      onClose.forEach(Runnable::run);
+    }
 
     @Override
-    public void send(String name, byte[] json) {}
+    public void send(String name, byte[] json) {
+      events.add(new String(json, StandardCharsets.UTF_8));
+    }
 
     @Override
     public void send(byte[] events, Runnable next) {}
@@ -109,7 +205,7 @@ class RecordStreamTest {
 
     @Override
     public boolean isClosed() {
-      return false;
+      return isClosed;
     }
 
     @Override
@@ -119,10 +215,17 @@ class RecordStreamTest {
 
     @Override
     public void later(Duration delay, Runnable task) {
-      steps.add(task);
+      tasks.add(
+          () -> {
+            if (!isClosed) {
+              task.run();
+            }
+          });
     }
 
     @Override
-    public void end() {}
+    public void end() {
+      leave();
+    }
   }
 }

@@ -30,6 +30,7 @@ public final class RecordBrowser {
   /**
    * The same within a node.
    *
+   * @param threads receive the responses of brokers, so they should not be those of the decoders
    * @param decoders decode and filter the records of a user's pages
    */
   public RecordBrowser(
@@ -53,18 +54,24 @@ public final class RecordBrowser {
     return new RecordSearch(reader, query, schemas, clock, timers);
   }
 
+  /** The threads that decode and filter the records of a user's pages. */
+  public Executor threadsOf(String user) {
+    return decoders.apply(user);
+  }
+
   /**
    * Creates the search for one page without starting it.
    *
    * @param user of the node, in whose turn the leaders read and search by time
+   * @param threads pass their tasks to {@link #threadsOf} that user
    */
   public RecordPager pager(
       String user,
       ClusterState state,
       PageQuery query,
       @Nullable SchemaDecoder schemas,
-      Timers timers) {
-    Executor threads = decoders.apply(user);
+      Timers timers,
+      Executor threads) {
     return new RecordPager(
         reader.forUser(user).continuingOn(threads), state, query, schemas, clock, timers, threads);
   }

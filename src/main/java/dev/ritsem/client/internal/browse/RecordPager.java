@@ -44,6 +44,11 @@ import org.jspecify.annotations.Nullable;
 public final class RecordPager {
   private static final int FETCH_BYTES = 1_000_000;
 
+  /** A search without its partitions and its page. */
+  private static final long SEARCH_BYTES = 8_000;
+
+  private static final long PARTITION_BYTES = 150;
+
   /** Retries per page. After that, the page names the partitions that it could not read. */
   static final int RETRIES_MAX = 10;
 
@@ -146,6 +151,11 @@ public final class RecordPager {
     this.threads = threads;
     this.topic = found;
     this.sign = query.backward() ? -1 : 1;
+  }
+
+  /** Roughly what the search holds besides its {@linkplain RecordPage#bytesInMemory page}. */
+  public long bytesInMemory() {
+    return SEARCH_BYTES + PARTITION_BYTES * topic.partitions().size();
   }
 
   /**

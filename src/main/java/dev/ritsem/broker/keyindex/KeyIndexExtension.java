@@ -41,8 +41,8 @@ public final class KeyIndexExtension implements ReplicaExtension {
   }
 
   /** Locates records at a leader. Fails with a {@link dev.ritsem.base.WireException}. */
-  static CompletionStage<KeyLookup> find(Partition leader, KeyRead read) {
-    return leader.askLeader(KeyIndexRole.class, role -> role.find(read));
+  static CompletionStage<KeyLookup> find(Partition leader, KeyRead read, String account) {
+    return leader.askLeader(KeyIndexRole.class, role -> role.find(read, account));
   }
 
   @Override

@@ -61,8 +61,8 @@ final class KeyIndexRole implements RoleExtension {
                 context.clock());
   }
 
-  CompletionStage<KeyLookup> find(KeyRead read) {
-    return Objects.requireNonNull(leader).find(read);
+  CompletionStage<KeyLookup> find(KeyRead read, String account) {
+    return Objects.requireNonNull(leader).find(read, account);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.TaskSlot;
+import dev.ritsem.base.limit.Limiter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,7 +21,10 @@ import org.slf4j.LoggerFactory;
 final class KeyIndexTasks {
   private static final Logger logger = LoggerFactory.getLogger(KeyIndexTasks.class);
 
+  /** Of reads, including the reserve for users who have few. */
   static final int PENDING_MAX = 1_000;
+
+  static final int SHARED_READS_MAX = 800;
 
   /** So many tasks may be pending however many the other indexes have. */
   private static final int PENDING_GUARANTEED = 2;
@@ -35,6 +39,7 @@ final class KeyIndexTasks {
   private final Executor blockingIo;
   private final Runnable wake;
   private final AtomicInteger pending = new AtomicInteger();
+  private final Limiter<String> reads = new Limiter<>();
   private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
   private volatile boolean maintaining;
   private volatile boolean isClosed;
@@ -62,9 +67,18 @@ final class KeyIndexTasks {
     this.wake = wake;
   }
 
-  /** Whether reads must be refused. Appends and maintenance have one task each at most. */
-  boolean isFull() {
-    return pending.get() >= (memory.hasManyTasks() ? PENDING_GUARANTEED : PENDING_MAX);
+  /**
+   * Only reads can be refused. Appends and maintenance have one task each at most.
+   *
+   * @throws WireException REQUEST_TIMED_OUT if too many are pending
+   */
+  <T> CompletableFuture<T> submitRead(String account, Function<KeyIndex, T> read) {
+    if ((memory.hasManyTasks() && pending.get() >= PENDING_GUARANTEED)
+        || !reads.tryAcquireWithReserve(account, 1, SHARED_READS_MAX, SHARED_READS_MAX)) {
+      throw new WireException(
+          ErrorCode.REQUEST_TIMED_OUT, "Too many reads of this partition are pending");
+    }
+    return submit(read).whenComplete((found, failure) -> reads.release(account, 1));
   }
 
   <T> CompletableFuture<T> submit(Function<KeyIndex, T> task) {

@@ -122,7 +122,7 @@ final class KeyedLeader {
   }
 
   /** Fails with a {@link WireException} whose error is retriable. */
-  CompletionStage<KeyLookup> find(KeyRead read) {
+  CompletionStage<KeyLookup> find(KeyRead read, String account) {
     try {
       LeaderClaim claim = leader.claim();
       if (log.highWatermark() < leader.epochStart()) {
@@ -130,11 +130,7 @@ final class KeyedLeader {
             ErrorCode.OFFSET_NOT_AVAILABLE,
             "The new leader does not know yet which records are committed");
       }
-      if (tasks.isFull()) {
-        throw new WireException(
-            ErrorCode.REQUEST_TIMED_OUT, "Too many reads of this partition are pending");
-      }
-      return tasks.submit(index -> new KeyLookup(index.locate(read), claim));
+      return tasks.submitRead(account, index -> new KeyLookup(index.locate(read), claim));
     } catch (WireException refusal) {
       return CompletableFuture.failedStage(refusal);
     }

@@ -88,7 +88,7 @@ public final class ReadKeyHandler {
           "Topic %s has no key index. Create a topic with %s=true."
               .formatted(read.topic(), KeySequences.TOPIC_CONFIG));
     }
-    CompletionStage<KeyLookup> lookup = KeyIndexExtension.find(partition, read);
+    CompletionStage<KeyLookup> lookup = KeyIndexExtension.find(partition, read, owner);
     Call call = new Call(context, owner, readersOf(partition));
     Callbacks.onComplete(
         lookup.thenCompose(call::answer),

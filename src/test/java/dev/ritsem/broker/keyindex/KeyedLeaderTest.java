@@ -361,7 +361,7 @@ class KeyedLeaderTest {
     beginToLead();
 
     append(new Numbered("a", 1));
-    assertThatThrownBy(() -> keyed.find(READ).toCompletableFuture().getNow(null))
+    assertThatThrownBy(() -> keyed.find(READ, "ada").toCompletableFuture().getNow(null))
         .hasMessageContaining("new leader");
     assertThat(answers.isEmpty()).isTrue();
     replicate();
@@ -395,9 +395,9 @@ class KeyedLeaderTest {
     assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
     assertThat(
             IntStream.range(0, KeyIndexTasks.PENDING_MAX)
-                .filter(i -> keyed.find(READ).toCompletableFuture().isDone())
+                .filter(i -> keyed.find(READ, "ada").toCompletableFuture().isDone())
                 .count())
-        .isOne();
+        .isEqualTo(KeyIndexTasks.PENDING_MAX - KeyIndexTasks.SHARED_READS_MAX);
 
     clock.advanceMs(TIMEOUT_MS);
     keyed.expire();
@@ -606,9 +606,20 @@ class KeyedLeaderTest {
 
   @Test
   void theIndexesOfANodeTakeFewThreads() {
-    assertThat(roles(50)).noneMatch(role -> role.find(READ).toCompletableFuture().isDone());
+    assertThat(roles(50)).noneMatch(role -> role.find(READ, "ada").toCompletableFuture().isDone());
 
     assertThat(blockingIo).hasSize(2);
+  }
+
+  @Test
+  void aUserWhoFloodsAPartitionWithReadsLeavesRoomForOthers() {
+    KeyIndexRole role = roles(1).get(0);
+    assertThat(acceptedReads(role)).isPositive();
+
+    var other = role.find(READ, "modest").toCompletableFuture();
+    settle();
+
+    assertThat(other).isCompleted();
   }
 
   @Test
@@ -619,7 +630,7 @@ class KeyedLeaderTest {
     assertThat(accepted.stream().mapToLong(Long::longValue).sum()).isLessThan(2_100);
 
     settle();
-    assertThat(acceptedReads(roles.get(9))).isEqualTo(KeyIndexTasks.PENDING_MAX);
+    assertThat(acceptedReads(roles.get(9))).isEqualTo(KeyIndexTasks.SHARED_READS_MAX);
   }
 
   @Test
@@ -641,9 +652,9 @@ class KeyedLeaderTest {
     KeyIndexExtension extension = new KeyIndexExtension(0);
     Executor threads = blockingIo::add;
     for (int i = 0; i < 10; i++) {
-      var unused = roleOf("many" + i, extension, threads).find(READ);
+      var unused = roleOf("many" + i, extension, threads).find(READ, "ada");
     }
-    var other = roleOf("other", extension, threads).find(READ);
+    var other = roleOf("other", extension, threads).find(READ, "ada");
 
     blockingIo.remove().run();
     blockingIo.remove().run();
@@ -657,12 +668,12 @@ class KeyedLeaderTest {
     Executor threads = blockingIo::add;
     DirectoryThreads hung = new DirectoryThreads(10);
     for (int i = 0; i < 10; i++) {
-      var unused = roleOf("hung" + i, extension, threads, hung).find(READ);
+      var unused = roleOf("hung" + i, extension, threads, hung).find(READ, "ada");
     }
     // These tasks have begun, and never end.
     blockingIo.clear();
 
-    var other = roleOf("other", extension, threads, new DirectoryThreads(10)).find(READ);
+    var other = roleOf("other", extension, threads, new DirectoryThreads(10)).find(READ, "ada");
     while (!blockingIo.isEmpty()) {
       blockingIo.remove().run();
     }
@@ -677,7 +688,7 @@ class KeyedLeaderTest {
     KeyIndexRole role = new KeyIndexRole(context(blockingIo::add), memory, starved::add);
     KeyRead read = new KeyRead("topic", 0, "a".getBytes(UTF_8), 1, 9, 9, false);
     var kept = new WeakReference<>(read);
-    var answered = List.of(role.find(read), role.find(read));
+    var answered = List.of(role.find(read, "ada"), role.find(read, "ada"));
     read = null;
 
     role.end(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "deleted");
@@ -708,7 +719,7 @@ class KeyedLeaderTest {
 
   private static long acceptedReads(KeyIndexRole role) {
     return IntStream.range(0, KeyIndexTasks.PENDING_MAX)
-        .filter(i -> !role.find(READ).toCompletableFuture().isDone())
+        .filter(i -> !role.find(READ, "ada").toCompletableFuture().isDone())
         .count();
   }
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeapSize {
   private static final String OWN_CLASSES = "dev.ritsem.";
+  private static final String MESSAGE_CLASSES = "org.apache.kafka.common.message.";
   private static final int HEADER_BYTES = 16;
   private static final int FIELD_BYTES = 6;
   private static final int TEXT_BYTES = 48;
@@ -45,12 +46,16 @@ public final class HeapSize {
   /** Whether to count an object that is reached. */
   private final Predicate<Object> counts;
 
+  /** How the names of the classes begin whose fields are followed. */
+  private final String followed;
+
   private final long max;
 
   /** The bytes of the elements that have been measured to their end. */
   private long counted;
 
-  private HeapSize(long max, Predicate<Object> counts) {
+  private HeapSize(long max, Predicate<Object> counts, String followed) {
+    this.followed = followed;
     this.counts = counts;
     this.max = max;
   }
@@ -63,7 +68,7 @@ public final class HeapSize {
   /** The lesser of {@code max} and the estimate. Takes no longer than for a value of that size. */
   public static long upTo(long max, @Nullable Object value) {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    return Math.min(max, new HeapSize(max, seen::add).measure(value));
+    return Math.min(max, new HeapSize(max, seen::add, OWN_CLASSES).measure(value));
   }
 
   /**
@@ -71,7 +76,12 @@ public final class HeapSize {
    * equal values. The value must have no cycles.
    */
   public static long ofCopy(@Nullable Object value) {
-    return new HeapSize(Long.MAX_VALUE, object -> true).measure(value);
+    return new HeapSize(Long.MAX_VALUE, object -> true, OWN_CLASSES).measure(value);
+  }
+
+  /** The estimate for a decoded message of Kafka's protocol, without its records. */
+  public static long ofMessage(Object message) {
+    return new HeapSize(Long.MAX_VALUE, object -> true, MESSAGE_CLASSES).measure(message);
   }
 
   /** A string takes two bytes for each character unless all are in Latin-1. */
@@ -104,7 +114,7 @@ public final class HeapSize {
     } else if (value instanceof Iterable<?> elements && !(value instanceof Path)) {
       return ofElements(elements, value instanceof List<?> ? FIELD_BYTES : ENTRY_BYTES);
     }
-    return value.getClass().getName().startsWith(OWN_CLASSES) && !value.getClass().isHidden()
+    return value.getClass().getName().startsWith(followed) && !value.getClass().isHidden()
         ? ofFields(value)
         : COLLECTION_BYTES;
   }

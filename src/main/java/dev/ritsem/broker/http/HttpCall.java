@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,26 @@ public final class HttpCall {
   HttpCall countedBy(PendingWork limit, Executor ofUser) {
     return new HttpCall(
         values, parameters, headers, access, session, body, isConnected, limit, ofUser);
+  }
+
+  /** Computes an update of a stream, which is charged with its responses like a request. */
+  <T> CompletionStage<T> updating(Function<HttpCall, CompletionStage<T>> work) {
+    if (!(access.responses() instanceof CallMemory ofRequest)) {
+      return whilePending(() -> work.apply(this));
+    }
+    CallMemory memory = ofRequest.another();
+    HttpCall update =
+        new HttpCall(
+            values,
+            parameters,
+            headers,
+            access.charging(memory),
+            session,
+            body,
+            isConnected,
+            pending,
+            workers);
+    return whilePending(() -> work.apply(update)).whenComplete((done, failure) -> memory.release());
   }
 
   /** The server's workers, in the turns of this request's user. */

@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -139,6 +140,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The same while the request is pending, which can outlast the connection. */
   private SharedBudget<String>.@Nullable Claim pinnedHead;
 
+  /** The memory of the request's work until its reply is sent; null without such a request. */
+  private volatile @Nullable CallMemory work;
+
   /** Whose memory that is: the user, or the network of a client without a login. */
   private volatile String owner = "";
 
@@ -197,6 +201,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (keptHead != null) {
       keptHead.release();
       keptHead = null;
+    }
+  }
+
+  private void releaseWork() {
+    if (work != null) {
+      work.release();
+      work = null;
     }
   }
 
@@ -301,6 +312,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
           (answered, failure) -> {
             try {
               releaseHead();
+              releaseWork();
               if (answered instanceof HttpReply.Events || answered instanceof HttpReply.Dialogue) {
                 keepHead(context, head);
               }
@@ -395,6 +407,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     isPending = true;
                     releaseHead();
                     pinnedHead = head.pin(owner);
+                    work = new CallMemory(parts.bodies(), owner);
                   }
                 },
                 context.executor())
@@ -404,7 +417,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                             found.values(),
                             parameters,
                             request.headers(),
-                            permitted(path, access(visitor, user)),
+                            permitted(path, access(visitor, user))
+                                .charging(Objects.requireNonNull(work)),
                             parts.users().hasSession(visitor))
                         .countedBy(head, parts.workers().of(owner)),
                 // Only authorizers take time.
@@ -412,6 +426,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     ? context.executor()
                     : workers());
     return handle(context, request, path, call)
+        .thenApply(
+            reply -> {
+              Objects.requireNonNull(work).keep(reply);
+              return reply;
+            })
         .whenCompleteAsync((reply, failure) -> endTurn(), context.executor());
   }
 

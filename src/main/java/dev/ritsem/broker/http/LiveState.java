@@ -55,8 +55,7 @@ final class LiveState {
       stream.later(INTERVAL, this::update);
       return;
     }
-    CompletableFuture<byte[]> computed =
-        compute().thenApply(HttpReply::jsonBytes).toCompletableFuture();
+    CompletableFuture<byte[]> computed = compute().toCompletableFuture();
     // Timers outlast the computation, so they must not refer to its result.
     showWaiting(computed.handle((json, failure) -> true));
     Callbacks.logFailure(
@@ -91,9 +90,9 @@ final class LiveState {
   }
 
   // A view that throws must not end the updates: the next one may succeed.
-  private CompletionStage<?> compute() {
+  private CompletionStage<byte[]> compute() {
     try {
-      return call.whilePending(() -> state.apply(call));
+      return call.updating(update -> state.apply(update).thenApply(HttpReply::jsonBytes));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

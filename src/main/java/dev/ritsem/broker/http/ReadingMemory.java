@@ -32,6 +32,11 @@ public final class ReadingMemory {
     add(count * PARTITION_BYTES);
   }
 
+  /** Like {@link #add}, for what is too late to refuse. */
+  void addAnyway(long moreBytes) {
+    Callbacks.onSuccess(end, budget.pin(user, moreBytes)::release);
+  }
+
   /**
    * Holds more until the reading ends.
    *

@@ -81,7 +81,8 @@ final class RestRoutes {
                     reader,
                     user ->
                         new NodeConnector(
-                            node.brokersOf(coordinators, user, RestService.CLIENT_ID),
+                            // A consumer outlasts its requests, and has memory of its own.
+                            node.brokersOf(coordinators, user.detached(), RestService.CLIENT_ID),
                             node.nodeId(),
                             node.clock()),
                     node::schemasOf,

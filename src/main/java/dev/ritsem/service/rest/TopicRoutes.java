@@ -5,8 +5,6 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
-import dev.ritsem.broker.http.ReadingMemory;
-import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.browse.TopicReader;
 import java.util.List;
 import java.util.Map;
@@ -62,17 +60,7 @@ record TopicRoutes(ClusterRoutes cluster, ConfigRoutes configs, TopicReader read
   }
 
   private CompletionStage<HttpReply> topic(HttpCall call) {
-    return new UserMemory(cluster.node().memory())
-        .reading(call.owner(), memory -> topic(call, memory));
-  }
-
-  private CompletionStage<HttpReply> topic(HttpCall call, ReadingMemory memory) {
     return describeTopic(call)
-        .thenApply(
-            topic -> {
-              memory.addPartitions(topic.partitions().size());
-              return topic;
-            })
         .thenCombine(
             configs.values(call),
             (topic, values) ->

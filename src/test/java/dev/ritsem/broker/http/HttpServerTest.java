@@ -11,6 +11,7 @@ import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.broker.security.access.ResponseMemory;
 import dev.ritsem.node.internal.NodeSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.AfterAll;
@@ -133,6 +135,47 @@ class HttpServerTest {
   @AfterAll
   void stop() {
     servers.forEach(server -> server.stop().toCompletableFuture().join());
+  }
+
+  @Test
+  void theResponsesOfBrokersAreChargedUntilTheRequestEnds() throws Exception {
+    CompletableFuture<HttpReply> slow = new CompletableFuture<>();
+    CompletableFuture<ResponseMemory> waiting = new CompletableFuture<>();
+    long most = Runtime.getRuntime().maxMemory() / 24;
+    int own =
+        start(
+            new HttpAddress("localhost", 0),
+            HttpRoute.get("/slow", "Waits with a response.")
+                .answerLater(
+                    call -> {
+                      call.access().responses().keep(most, /* isOfChange= */ false);
+                      waiting.complete(call.access().responses());
+                      return slow;
+                    }),
+            HttpRoute.get("/keep", "Gets two responses.")
+                .answer(
+                    call -> {
+                      call.access().responses().keep(1, call.parameter("change").isPresent());
+                      call.access().responses().keep(1 << 20, /* isOfChange= */ false);
+                      return OK;
+                    }));
+    HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    Function<String, CompletableFuture<Integer>> status =
+        path ->
+            client
+                .sendAsync(
+                    HttpRequest.newBuilder(URI.create("http://localhost:" + own + path)).build(),
+                    HttpResponse.BodyHandlers.discarding())
+                .thenApply(HttpResponse::statusCode);
+
+    CompletableFuture<Integer> first = status.apply("/slow");
+    ResponseMemory ofFirst = waiting.get();
+    assertThat(status.apply("/keep").get()).isEqualTo(429);
+    assertThat(status.apply("/keep?change=1").get()).isEqualTo(200);
+    slow.complete(OK);
+    assertThat(first.get()).isEqualTo(200);
+    ofFirst.keep(most, /* isOfChange= */ false);
+    assertThat(status.apply("/keep").get()).isEqualTo(200);
   }
 
   @Test

@@ -1,10 +1,13 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Makes calls for the tests of other packages. */
 public final class LimitedCalls {
@@ -15,6 +18,18 @@ public final class LimitedCalls {
     RequestAccess access = new RequestAccess(new SomeRequest(user), null);
     return new HttpCall(path, Map.of(), EmptyHttpHeaders.INSTANCE, access, false)
         .countedBy(pending, Runnable::run);
+  }
+
+  /** Does work for a call that is charged with the responses of brokers, as in a server. */
+  public static <T> CompletionStage<T> charged(
+      String user,
+      Map<String, String> path,
+      MemoryBudget memory,
+      Function<HttpCall, CompletionStage<T>> work) {
+    RequestAccess access = new RequestAccess(new SomeRequest(user), null);
+    CallMemory ofCall = new CallMemory(memory.transients(), access.account());
+    return new HttpCall(path, Map.of(), EmptyHttpHeaders.INSTANCE, access.charging(ofCall), false)
+        .updating(work);
   }
 
   /** A call with a body. */

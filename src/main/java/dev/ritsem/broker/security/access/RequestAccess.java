@@ -29,9 +29,20 @@ import org.jspecify.annotations.Nullable;
  * permissions.
  *
  * @param authorizer decides; null if everything is allowed
+ * @param responses is charged with what brokers respond to calls with these permissions
  */
-public record RequestAccess(AuthorizableRequestContext request, @Nullable Authorizer authorizer) {
+public record RequestAccess(
+    AuthorizableRequestContext request, @Nullable Authorizer authorizer, ResponseMemory responses) {
   private static final int DETACHED_CLIENT_ID_MAX = 255;
+
+  public RequestAccess(AuthorizableRequestContext request, @Nullable Authorizer authorizer) {
+    this(request, authorizer, ResponseMemory.NONE);
+  }
+
+  /** The same permissions, whose responses are charged elsewhere. */
+  public RequestAccess charging(ResponseMemory memory) {
+    return new RequestAccess(request, authorizer, memory);
+  }
 
   private record Detached(
       String listenerName,
@@ -44,7 +55,10 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
       int correlationId)
       implements AuthorizableRequestContext {}
 
-  /** The same permissions without a reference to the connection, for keeping after the request. */
+  /**
+   * The same permissions without a reference to the connection or the memory of the request, for
+   * keeping after it.
+   */
   public RequestAccess detached() {
     String clientId = request.clientId();
     return new RequestAccess(

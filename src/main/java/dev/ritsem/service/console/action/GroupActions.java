@@ -29,9 +29,6 @@ final class GroupActions {
   /** An offset in a reset's map and in its request, without the name of its topic. */
   private static final int OFFSET_BYTES = 200;
 
-  /** A preview asks for three offsets of each partition at once, so it takes more than others. */
-  private static final int PREVIEW_FACTOR = 2;
-
   private static final String GROUP = "/api/groups/{group}";
 
   private GroupActions() {}
@@ -148,10 +145,7 @@ final class GroupActions {
 
   /** Where a group would continue after a reset. */
   static CompletionStage<?> previewReset(HttpCall call, UserCluster cluster) {
-    return cluster.reading(
-        memory ->
-            OffsetPlan.of(call)
-                .steps(cluster.admin(), count -> memory.addPartitions(PREVIEW_FACTOR * count)));
+    return OffsetPlan.of(call).steps(cluster.admin());
   }
 
   /** The members of a consumer group. */

@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongConsumer;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -50,16 +49,12 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
         call.parameter("value").orElse(""));
   }
 
-  /**
-   * The steps, in the order of their partitions.
-   *
-   * @param charge is told how many further partitions and topics are kept; may throw
-   */
-  CompletionStage<List<Step>> steps(Admin admin, LongConsumer charge) {
+  /** The steps, in the order of their partitions. */
+  CompletionStage<List<Step>> steps(Admin admin) {
     OffsetTarget target = target();
     return admin
         .listConsumerGroupOffsets(group)
-        .thenCompose(committed -> partitions(admin, committed.keySet(), charge))
+        .thenCompose(committed -> partitions(admin, committed.keySet()))
         .thenCompose(partitions -> admin.planOffsetReset(group, partitions, target))
         .thenApply(
             changes ->
@@ -95,25 +90,15 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
 
   /** All partitions of the topics, also those in which the group has no offset yet. */
   private CompletionStage<List<TopicPartition>> partitions(
-      Admin admin, Collection<TopicPartition> committed, LongConsumer charge) {
+      Admin admin, Collection<TopicPartition> committed) {
     Collection<String> topics =
         topic == null
             ? committed.stream().map(TopicPartition::topic).distinct().toList()
             : List.of(topic);
     topics.forEach(new EqualHashes()::add);
-    // The plan keeps all offsets of the group, also if it is for one topic.
-    int offsets = committed.size();
-    charge.accept((long) offsets + topics.size());
     return topics.isEmpty()
         ? CompletableFuture.completedFuture(List.of())
-        : admin
-            .describeTopics(topics)
-            .thenApply(
-                described -> {
-                  List<TopicPartition> all = partitions(described);
-                  charge.accept(Math.max(0, all.size() - offsets));
-                  return all;
-                });
+        : admin.describeTopics(topics).thenApply(OffsetPlan::partitions);
   }
 
   private static List<TopicPartition> partitions(List<TopicDescription> topics) {

@@ -4,7 +4,6 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpRoute;
-import dev.ritsem.broker.http.ReadingMemory;
 import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.internal.diagnostics.RetentionChanges;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
@@ -122,12 +121,8 @@ final class TopicActions {
   }
 
   private static CompletionStage<Outcome> empty(HttpCall call, UserCluster cluster) {
-    return cluster.reading(memory -> empty(call.part("topic"), cluster, memory));
-  }
-
-  private static CompletionStage<Outcome> empty(
-      String topic, UserCluster cluster, ReadingMemory memory) {
-    return records(cluster, topic, memory)
+    String topic = call.part("topic");
+    return records(cluster, topic)
         .thenCompose(
             before -> {
               Map<TopicPartition, Long> all = new HashMap<>();
@@ -173,8 +168,7 @@ final class TopicActions {
 
   /** The number of records, for the question before they are deleted. */
   static CompletionStage<?> content(HttpCall call, UserCluster cluster) {
-    return cluster
-        .reading(memory -> records(cluster, call.part("topic"), memory))
+    return records(cluster, call.part("topic"))
         .thenApply(records -> new Content(sum(records.values())));
   }
 
@@ -184,13 +178,12 @@ final class TopicActions {
 
   /** The records in each partition. After a compaction there are fewer than offsets. */
   private static CompletionStage<Map<TopicPartition, Long>> records(
-      UserCluster cluster, String topic, ReadingMemory memory) {
+      UserCluster cluster, String topic) {
     return cluster
         .admin()
         .describeTopic(topic)
         .thenCompose(
             described -> {
-              memory.addPartitions(described.partitions().size());
               List<TopicPartition> partitions =
                   described.partitions().stream()
                       .map(one -> new TopicPartition(topic, one.partition()))

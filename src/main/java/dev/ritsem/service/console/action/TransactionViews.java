@@ -1,9 +1,8 @@
 package dev.ritsem.service.console.action;
 
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.http.HttpCall;
-import dev.ritsem.broker.http.ReadingMemory;
+import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.Admin;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -34,9 +32,6 @@ final class TransactionViews {
   private static final int PARTITIONS_MAX = 100;
 
   private static final int COORDINATOR_TIMEOUT_S = 5;
-
-  /** A listed transaction without its ID. */
-  private static final int LISTING_BYTES = 100;
 
   private TransactionViews() {}
 
@@ -81,11 +76,7 @@ final class TransactionViews {
 
   /** Lists open transactions first. */
   static CompletionStage<?> list(HttpCall call, UserCluster cluster) {
-    return cluster.reading(memory -> list(call, cluster.admin(), memory));
-  }
-
-  private static CompletionStage<TransactionList> list(
-      HttpCall call, Admin admin, ReadingMemory memory) {
+    Admin admin = cluster.admin();
     ListTransactionsOptions options = new ListTransactionsOptions();
     call.parameter("search")
         .ifPresent(
@@ -93,8 +84,7 @@ final class TransactionViews {
     Set<String> missing = new ConcurrentSkipListSet<>();
     return admin
         .listTransactionsByBroker(options)
-        .thenCompose(
-            byNode -> gather(byNode, "node ", missing, listed -> memory.add(bytesOf(listed))))
+        .thenCompose(byNode -> gather(byNode, "node ", missing))
         .thenApply(
             lists ->
                 lists.stream()
@@ -105,36 +95,25 @@ final class TransactionViews {
                             .thenComparing(TransactionListing::transactionalId))
                     .map(TransactionListing::transactionalId)
                     .toList())
-        .thenCompose(ids -> describe(admin, ids, missing, memory));
-  }
-
-  private static long bytesOf(List<TransactionListing> listed) {
-    return listed.stream()
-        .mapToLong(one -> LISTING_BYTES + HeapSize.of(one.transactionalId()))
-        .sum();
+        .thenCompose(ids -> describe(admin, ids, missing));
   }
 
   private static CompletionStage<TransactionList> describe(
-      Admin admin, List<String> ids, Set<String> missing, ReadingMemory memory) {
+      Admin admin, List<String> ids, Set<String> missing) {
     Map<String, CompletionStage<TransactionRow>> rows = new LinkedHashMap<>();
     for (String id : ids.subList(0, Math.min(ROWS_MAX, ids.size()))) {
       rows.put(id, admin.describeTransaction(id).thenApply(found -> TransactionRow.of(id, found)));
     }
-    return gather(
-            rows,
-            "transactional ID ",
-            missing,
-            row -> memory.add(row.partitions().stream().mapToLong(HeapSize::of).sum()))
+    return gather(rows, "transactional ID ", missing)
         .thenApply(found -> new TransactionList(ids.size(), found, missing));
   }
 
   /**
-   * Collects the results that arrive in time, and reports the rest in {@code missing}.
-   *
-   * @param charge gets each result when it arrives; if it throws, the whole fails
+   * Collects the results that arrive in time, and reports the rest in {@code missing}. The whole
+   * fails if there is no memory for one.
    */
   private static <T> CompletionStage<List<T>> gather(
-      Map<?, CompletionStage<T>> requests, String kind, Set<String> missing, Consumer<T> charge) {
+      Map<?, CompletionStage<T>> requests, String kind, Set<String> missing) {
     CompletionStage<List<T>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (Map.Entry<?, CompletionStage<T>> request : requests.entrySet()) {
       CompletionStage<Optional<T>> result =
@@ -145,15 +124,13 @@ final class TransactionViews {
               .orTimeout(COORDINATOR_TIMEOUT_S, TimeUnit.SECONDS)
               .exceptionally(
                   failure -> {
+                    if (CompletionCause.of(failure) instanceof HttpException refusal) {
+                      throw refusal;
+                    }
                     String reason = CompletionCause.of(failure).getMessage();
                     missing.add(
                         kind + request.getKey() + ": " + (reason == null ? "timed out" : reason));
                     return Optional.empty();
-                  })
-              .thenApply(
-                  found -> {
-                    found.ifPresent(charge);
-                    return found;
                   });
       all =
           all.thenCombine(

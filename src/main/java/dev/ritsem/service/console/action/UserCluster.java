@@ -1,8 +1,6 @@
 package dev.ritsem.service.console.action;
 
 import dev.ritsem.base.limit.PeakMemory;
-import dev.ritsem.broker.http.ReadingMemory;
-import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.internal.admin.ClusterGroups;
@@ -46,11 +44,6 @@ record UserCluster(RequestAccess user, Parts parts) {
 
   ClusterOperations operations() {
     return new ClusterOperations(parts.node().adminOf(user, CLIENT_ID));
-  }
-
-  /** Does work that keeps what brokers have told it while it waits for others. */
-  <T> CompletionStage<T> reading(Function<ReadingMemory, CompletionStage<T>> work) {
-    return new UserMemory(parts.node().memory()).reading(user.account(), work);
   }
 
   /** The schema registry of the cluster. */

@@ -37,8 +37,7 @@ class OffsetPlanTest {
     Admin admin =
         AdminConnection.over(new ClusterClient(brokers, new BrokerId(1)), retries, 1).admin();
 
-    var steps =
-        new OffsetPlan("g", null, "latest", "").steps(admin, count -> {}).toCompletableFuture();
+    var steps = new OffsetPlan("g", null, "latest", "").steps(admin).toCompletableFuture();
 
     assertThatThrownBy(steps::join).hasMessageContaining("have the same hash");
   }

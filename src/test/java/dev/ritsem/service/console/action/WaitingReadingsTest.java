@@ -10,6 +10,8 @@ import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.LimitedCalls;
+import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.broker.server.forwarding.UserResponses;
 import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.testing.ManualClock;
@@ -60,7 +62,12 @@ class WaitingReadingsTest {
                     case "memory" -> memory;
                     case "adminOf" ->
                         AdminConnection.over(
-                            new ClusterClient(brokers, new BrokerId(1)), retries, 1);
+                            new ClusterClient(
+                                UserResponses.charging(
+                                    ((RequestAccess) arguments[0]).responses(), brokers),
+                                new BrokerId(1)),
+                            retries,
+                            1);
                     default -> throw new AssertionError(method);
                   });
 
@@ -69,26 +76,26 @@ class WaitingReadingsTest {
 
   @Test
   void thePreviewOfAReset() {
-    assertCharged(GroupActions::previewReset, 2_000);
+    assertCharged(GroupActions::previewReset, 750, 2_048);
   }
 
   @Test
   void theContentOfATopic() {
-    assertCharged(TopicActions::content, 4_000);
+    assertCharged(TopicActions::content, 1_700, 1_024);
   }
 
   @Test
   void theListOfTransactions() {
-    assertCharged(TransactionViews::list, 25_000);
+    assertCharged(TransactionViews::list, 25_000, 120);
   }
 
   private void assertCharged(
-      BiFunction<HttpCall, UserCluster, CompletionStage<?>> reading, int many) {
+      BiFunction<HttpCall, UserCluster, CompletionStage<?>> reading, int many, long bytesEach) {
     count = many;
     CompletableFuture<Integer> large = status(reading, "mallory");
 
     assertThat(large).isNotDone();
-    assertThat(memory.used()).isGreaterThan(3_000_000);
+    assertThat(memory.used()).isGreaterThan(many * bytesEach);
     assertThat(status(reading, "eve")).isCompletedWithValue(429);
     count = 10;
     CompletableFuture<Integer> small = status(reading, "ada");
@@ -101,8 +108,6 @@ class WaitingReadingsTest {
 
   private CompletableFuture<Integer> status(
       BiFunction<HttpCall, UserCluster, CompletionStage<?>> reading, String user) {
-    HttpCall call =
-        LimitedCalls.of(user, Map.of("group", "g", "topic", "t"), "text/plain", new byte[0]);
     ConsoleActions.Parts parts =
         new ConsoleActions.Parts(
             node,
@@ -111,8 +116,12 @@ class WaitingReadingsTest {
             Runnable::run,
             CompletableFuture::new,
             List::of);
-    return reading
-        .apply(call, UserCluster.of(call.access(), parts))
+    return LimitedCalls.charged(
+            user,
+            Map.of("group", "g", "topic", "t"),
+            memory,
+            call ->
+                reading.apply(call, UserCluster.of(call.access(), parts)).thenApply(result -> true))
         .handle((reply, failure) -> failure == null ? 200 : HttpException.of(failure).status())
         .toCompletableFuture();
   }
@@ -169,7 +178,9 @@ class WaitingReadingsTest {
                               index ->
                                   new MetadataResponsePartition()
                                       .setPartitionIndex(index)
-                                      .setLeaderId(1))
+                                      .setLeaderId(1)
+                                      .setReplicaNodes(List.of(1))
+                                      .setIsrNodes(List.of(1)))
                           .toList()));
     }
     return response;

@@ -7,6 +7,7 @@ import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.client.Admin;
+import dev.ritsem.client.internal.admin.ClusterTopics;
 import dev.ritsem.service.ServiceContext;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 
@@ -173,17 +173,16 @@ record ClusterRoutes(ServiceContext node) {
   }
 
   private CompletionStage<HttpReply> topics(HttpCall call, String prefix) {
-    Admin admin = admin(call);
-    return admin
-        .listTopics()
-        .thenCompose(all -> admin.describeTopics(all.stream().map(TopicListing::name).toList()))
+    PublicUrl cluster = url(call, prefix);
+    return new ClusterTopics(node.adminOf(call.access(), RestService.CLIENT_ID))
+        .describeAll()
         .thenApply(
             topics ->
                 Entities.list(
                     "KafkaTopic",
-                    url(call, prefix).with("topics"),
+                    cluster.with("topics"),
                     topics,
-                    topic -> describe(url(call, prefix), TopicForm.of(topic))));
+                    topic -> describe(cluster, TopicForm.of(topic))));
   }
 
   private CompletionStage<HttpReply> create(HttpCall call, String prefix) {

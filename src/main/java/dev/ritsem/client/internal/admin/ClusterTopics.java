@@ -10,6 +10,7 @@ import dev.ritsem.wire.routing.ClusterQueries;
 import dev.ritsem.wire.routing.ConfigRequests;
 import dev.ritsem.wire.routing.Retries;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +143,21 @@ public final class ClusterTopics {
                         metadata.topics().stream()
                             .filter(topic -> isKnown(topic.errorCode()))
                             .map(topic -> TopicDescriptions.describe(metadata, topic.name()))
+                            .toList()));
+  }
+
+  /** All topics that the user may describe, by name, with one request. */
+  public CompletionStage<List<TopicDescription>> describeAll() {
+    return retries.run(
+        "Describing topics",
+        () ->
+            queries
+                .topics()
+                .thenApply(
+                    metadata ->
+                        metadata.topics().stream()
+                            .map(topic -> TopicDescriptions.describe(metadata, topic.name()))
+                            .sorted(Comparator.comparing(TopicDescription::name))
                             .toList()));
   }
 

@@ -13,7 +13,7 @@ import org.apache.kafka.common.errors.DisconnectException;
 /**
  * The envelopes that a node has sent to itself and that wait for an event loop. An envelope can
  * contain any request, and its sender may have ended by now. So it is charged while it waits, and
- * users take turns. Thread-safe.
+ * the user that has used the least time is next. Thread-safe.
  */
 final class EnvelopeTurns {
   private static final long ALLOWANCE_BYTES = 4 << 20;
@@ -44,7 +44,7 @@ final class EnvelopeTurns {
     FairExecutor.Place place =
         turns
             .computeIfAbsent(
-                call.eventLoop(), loop -> FairExecutor.inSlices(loop, 1, clock::nanoTime))
+                call.eventLoop(), loop -> FairExecutor.leastUsedFirst(loop, 1, clock::nanoTime))
             .place(call.account());
     place.execute(
         () -> {

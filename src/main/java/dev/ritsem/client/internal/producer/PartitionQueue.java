@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.producer;
 
 import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.client.internal.producer.PendingProducerBatch.State;
+import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,9 +31,6 @@ final class PartitionQueue {
 
   /** The compression ratio of the last batch, as an estimate for the next one. */
   private double compressionRatio = 1.0;
-
-  /** Sizes the next buffer: a full one for one record in each of many partitions adds up. */
-  private long lastBatchBytes;
 
   private int inFlight;
   private boolean recovering;
@@ -80,22 +78,16 @@ final class PartitionQueue {
   }
 
   /** Adds a batch, and closes the previous one. */
-  PendingProducerBatch addOpen(ProducerLimits limits, long nowMs) {
+  PendingProducerBatch addOpen(Compression compression, int batchSizeBytes, long nowMs) {
     PendingProducerBatch last = unsent.peekLast();
     if (last != null) {
       last.close();
     }
+    // No limit counts spare room, so only records that are still buffered justify it.
+    int expectedBytes = last == null ? 0 : (int) Math.min(batchSizeBytes, 2 * last.bufferedBytes());
     PendingProducerBatch batch =
         new PendingProducerBatch(
-            partition,
-            limits.compression(),
-            (int)
-                Math.min(
-                    limits.batchSizeBytes(),
-                    2 * (last == null ? lastBatchBytes : last.bufferedBytes())),
-            compressionRatio,
-            transactional,
-            nowMs);
+            partition, compression, expectedBytes, compressionRatio, transactional, nowMs);
     unsent.addLast(batch);
     return batch;
   }
@@ -144,7 +136,6 @@ final class PartitionQueue {
       batch.bytes();
     }
     compressionRatio = batch.compressionRatio();
-    lastBatchBytes = batch.sizeInBytes();
     sent.add(batch);
     return batch;
   }

@@ -212,7 +212,8 @@ public final class ProducerCore implements ClientCore {
       return open;
     }
     pollDue |= open != null;
-    PendingProducerBatch batch = queue.addOpen(limits, nowMs);
+    PendingProducerBatch batch =
+        queue.addOpen(limits.compression(), limits.batchSizeBytes(), nowMs);
     queues.activate(queue);
     nextWakeMs = Math.min(nextWakeMs, Clock.later(nowMs, limits.lingerMs()));
     return batch;

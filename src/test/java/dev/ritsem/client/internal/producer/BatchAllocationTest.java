@@ -3,6 +3,7 @@ package dev.ritsem.client.internal.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import dev.ritsem.base.ProducerIdAndEpoch;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.RecordHeader;
 import java.lang.management.ManagementFactory;
@@ -31,6 +32,21 @@ class BatchAllocationTest {
 
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(BATCH_SIZE / 2);
     assertThat(batch.hasRoom(BATCH_SIZE / 2, BATCH_SIZE)).isTrue();
+  }
+
+  /** No limit counts the spare room of a buffer, and thousands of partitions can have one. */
+  @Test
+  void aSmallRecordGetsASmallBufferWhateverWasSentBefore() {
+    PartitionQueue queue = new PartitionQueue(new TopicPartition("rides", 0), false);
+    queue
+        .addOpen(Compression.NONE, BATCH_SIZE, 0)
+        .append(0, null, ByteBuffer.allocate(8_000), List.of(), 8_000);
+    var unused = queue.takeUnsent(ProducerIdAndEpoch.NONE);
+
+    PendingProducerBatch next = queue.addOpen(Compression.NONE, BATCH_SIZE, 0);
+    next.append(0, null, ByteBuffer.allocate(1), List.of(), 1);
+
+    assertThat(next.bytes().capacity()).isLessThan(1_000);
   }
 
   @Test

@@ -13,8 +13,9 @@ final class CommitWindow {
   /** Nothing was done yet. */
   static final long NOTHING = -1L;
 
-  private long[] offsets = new long[CAPACITY_FIRST];
-  private boolean[] done = new boolean[CAPACITY_FIRST];
+  // Empty until the first record: an HTTP consumer has a window for each partition, but uses none.
+  private long[] offsets = {};
+  private boolean[] done = {};
   private int head;
   private int size;
   private long committable = NOTHING;
@@ -135,8 +136,8 @@ final class CommitWindow {
   }
 
   private void grow() {
-    long[] moreOffsets = new long[offsets.length * 2];
-    boolean[] moreDone = new boolean[offsets.length * 2];
+    long[] moreOffsets = new long[Math.max(CAPACITY_FIRST, offsets.length * 2)];
+    boolean[] moreDone = new boolean[moreOffsets.length];
     for (int index = 0; index < size; index++) {
       moreOffsets[index] = at(index);
       moreDone[index] = done[slot(index)];

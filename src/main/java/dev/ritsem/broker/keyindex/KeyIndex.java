@@ -47,6 +47,9 @@ public final class KeyIndex implements LogAttachment {
   /** An operation begins no further batch after so many bytes, stored or decompressed. */
   private static final int STEP_BYTES_MAX = QUERY_RUNS_MAX * RUN_BYTES_MAX;
 
+  /** A lookup searches so many pairs of a key and a run, and leaves further keys to the next. */
+  private static final int STEP_SEARCHES_MAX = 2048;
+
   static final int PAGE_RECORDS_MAX = 1000;
 
   private static final long RETRY_MS = 5_000;
@@ -139,12 +142,17 @@ public final class KeyIndex implements LogAttachment {
     runs.discardTail();
   }
 
-  /** The sequence number of each key's last committed record; 0 for a key without records. */
-  public long[] lastSequences(List<KeyHash> keys) {
+  /**
+   * The sequence numbers of the first keys' last committed records; 0 for a key without records.
+   * The result covers at least one key. The caller asks again for the rest.
+   */
+  public long[] lastSequencesOfFirst(List<KeyHash> keys) {
     return query(
         view -> {
-          long[] erased = erasedTo(keys);
-          long[] last = runs.lastSequences(keys);
+          int keysMax = Math.max(1, STEP_SEARCHES_MAX / runs.parts());
+          List<KeyHash> first = keys.subList(0, Math.min(keys.size(), keysMax));
+          long[] erased = erasedTo(first);
+          long[] last = runs.lastSequences(first);
           Arrays.setAll(last, i -> Math.max(last[i], erased[i]));
           return last;
         });

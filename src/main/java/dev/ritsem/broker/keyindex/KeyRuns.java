@@ -90,6 +90,11 @@ public final class KeyRuns {
     return runs.isEmpty() ? 0 : runs.get(runs.size() - 1).toOffset();
   }
 
+  /** The number of runs, plus one for the tail. A search for a key may have to visit all. */
+  int parts() {
+    return runs.size() + 1;
+  }
+
   /** Adds the entries of the next offsets. */
   public void add(List<KeyEntry> entries) {
     tail.entries.addAll(entries);

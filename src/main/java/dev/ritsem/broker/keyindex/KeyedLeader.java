@@ -79,7 +79,10 @@ final class KeyedLeader {
   /** Includes the unread ones. */
   private int queuedRecords;
 
-  /** While there is one, nothing is appended or evicted, so its result stays true. */
+  /**
+   * While there is one, nothing is appended or evicted, so its result stays true. It may take many
+   * turns of the index, and is not null between them.
+   */
   private @Nullable Lookup lookup;
 
   /** The high watermark that the first queued append needs. */
@@ -96,6 +99,7 @@ final class KeyedLeader {
 
   private record Queued(PendingAppend append, ConditionalBatch conditions, long sinceNanos) {}
 
+  /** The keys that are still to be looked up, and this turn's result for the first of them. */
   private record Lookup(List<KeyHash> keys, CompletableFuture<long[]> sequences) {}
 
   KeyedLeader(
@@ -248,7 +252,11 @@ final class KeyedLeader {
             .distinct()
             .limit(KeySequences.BATCH_RECORDS_MAX)
             .toList();
-    lookup = new Lookup(keys, tasks.submit(index -> index.lastSequences(keys)));
+    lookUp(keys);
+  }
+
+  private void lookUp(List<KeyHash> keys) {
+    lookup = new Lookup(keys, tasks.submit(index -> index.lastSequencesOfFirst(keys)));
   }
 
   private void finish(Lookup done) {
@@ -257,6 +265,9 @@ final class KeyedLeader {
       long[] sequences = done.sequences().join();
       for (int i = 0; i < sequences.length; i++) {
         cached.put(done.keys().get(i), new Last(sequences[i], 0));
+      }
+      if (sequences.length < done.keys().size() && !queue.isEmpty()) {
+        lookUp(done.keys().subList(sequences.length, done.keys().size()));
       }
     } catch (CompletionException failure) {
       // Every producer retries after this error.

@@ -11,7 +11,10 @@ interface SortedEntries {
 
   KeyEntry get(long index) throws IOException;
 
-  /** The number of entries up to and including a sequence number of a key. */
+  /**
+   * The number of entries up to and including a sequence number of a key. Bisection follows the
+   * interpolations, so the cost is logarithmic however the keys are distributed.
+   */
   default long countUpTo(KeyHash key, long sequence) throws IOException {
     KeyEntry bound = new KeyEntry(key, sequence, 0);
     long low = 0;

@@ -150,7 +150,7 @@ class ErasurePropertyTest {
         assertThat(KeyedBatches.values(page)).isEqualTo(expected(key));
         assertThat(page.erasedTo()).isEqualTo(erasedTo[key]);
         assertThat(page.lastSequence()).isEqualTo(last[key]);
-        assertThat(index.lastSequences(List.of(KeyHash.of(ByteBuffer.wrap(bytes)))))
+        assertThat(index.lastSequencesOfFirst(List.of(KeyHash.of(ByteBuffer.wrap(bytes)))))
             .containsExactly(last[key]);
       }
     }

@@ -76,8 +76,9 @@ class KeyedLeaderTest {
   private final ManualClock clock = new ManualClock(1_000);
   private final AppendOutcomes answers = new AppendOutcomes();
   private final Queue<Runnable> blockingIo = new ArrayDeque<>();
+  private final SimulatedDisk disk = new SimulatedDisk();
   private final Log log =
-      Log.open(new SimulatedDisk(), Path.of("/data/topic-0"), ID, CONFIG, clock, OpenState.UNKNOWN);
+      Log.open(disk, Path.of("/data/topic-0"), ID, CONFIG, clock, OpenState.UNKNOWN);
   private final ReplicaHandle partition =
       new ReplicaHandle(
           ID, CONFIG, new TestHome(null), LeadershipLease.ALWAYS, BrokerTopicMetrics.ofAllTopics());
@@ -382,6 +383,73 @@ class KeyedLeaderTest {
     settle();
 
     assertThat(log.view().logEndOffset()).isEqualTo(KeyedLeader.CACHED_KEYS_MAX + 4);
+  }
+
+  @Test
+  void aLookupOfManyKeysReadsLittleInEachTurn() {
+    for (int run = 0; run < 3; run++) {
+      add(pipelined(run * 2_000, (run + 1) * 2_000));
+      settle();
+      replicate();
+      var unused = keyed.find(READ, "ada");
+      settle();
+      index.spillTail();
+    }
+
+    add(manyKeys(KeySequences.BATCH_RECORDS_MAX));
+    while (!blockingIo.isEmpty()) {
+      long before = disk.bytesRead();
+      blockingIo.remove().run();
+      assertThat(disk.bytesRead() - before).isLessThan(32 << 20);
+      keyed.proceed();
+    }
+
+    assertThat(log.view().logEndOffset()).isEqualTo(6_000 + KeySequences.BATCH_RECORDS_MAX);
+  }
+
+  @Test
+  void aLookupInSeveralTurnsFindsEachKeyAndHoldsBackLaterAppends() {
+    int keys = 5_000;
+    useSmallestHeap();
+    assertThat(memory.forCache(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    List<Numbered> first = new ArrayList<>();
+    List<Numbered> second = new ArrayList<>();
+    for (int i = 0; i < keys; i++) {
+      for (int sequence = 1; sequence <= i % 3; sequence++) {
+        first.add(new Numbered("k" + i, sequence));
+      }
+      second.add(new Numbered("k" + i, i % 3 + 1));
+    }
+    append(first.toArray(Numbered[]::new));
+    replicate();
+
+    add(KeyedBatches.of(0, second));
+    add(KeyedBatches.of(0, List.of(new Numbered("k1", 2))));
+    settle();
+    replicate();
+
+    assertThat(answers.next().isStored()).isTrue();
+    assertThat(answers.next().isStored()).isTrue();
+    assertThat(errorsOf(answers.next()))
+        .containsExactly(new RecordError(0, KeySequences.conflict(2)));
+  }
+
+  @Test
+  void aLookupEndsWhenNoAppendWaitsForIt() {
+    add(manyKeys(KeySequences.BATCH_RECORDS_MAX));
+    blockingIo.remove().run();
+    keyed.proceed();
+    blockingIo.remove().run();
+    keyed.proceed();
+    assertThat(blockingIo).as("the second turn of the lookup").hasSize(1);
+
+    clock.advanceMs(TIMEOUT_MS);
+    keyed.expire();
+    blockingIo.remove().run();
+    keyed.proceed();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(blockingIo).isEmpty();
   }
 
   @Test

@@ -13,10 +13,10 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.OpenSslEngine;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLEngine;
 
@@ -50,19 +50,20 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
       InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
       Channel channel = context.channel();
       LongConsumer held = claimFor(channel)::add;
-      SslHandler tls =
+      Consumer<String> faults =
+          reason ->
+              log.info("Closing the connection from %s on HTTPS: %s".formatted(client, reason));
+      CompactingSslHandler tls =
           new CompactingSslHandler(login.newEngine(client), ImmediateExecutor.INSTANCE, held);
+      // A first request may bring a body of any shape before its password is checked.
+      tls.limitShortRecords(() -> !tls.handshakeFuture().isDone(), faults);
       tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
       context
           .pipeline()
           .addAfter(context.name(), "tls", tls)
           .addBefore("tls", null, new FirstAnswer());
       HandshakeCharge.addBefore(tls, context.pipeline(), () -> false, held);
-      KeyUpdateLimit.addAround(
-          tls,
-          context.pipeline(),
-          reason ->
-              log.info("Closing the connection from %s on HTTPS: %s".formatted(client, reason)));
+      KeyUpdateLimit.addAround(tls, context.pipeline(), faults);
     }
     context.pipeline().remove(this);
   }

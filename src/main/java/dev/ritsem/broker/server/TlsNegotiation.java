@@ -74,11 +74,13 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     begun = true;
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
     HandshakeTasks tasks = new HandshakeTasks(context.channel(), client.getAddress(), blocking);
-    SslHandler tls =
+    CompactingSslHandler tls =
         new CompactingSslHandler(
             security.newEngine(client.getAddress(), client.getPort()),
             task -> runHandshakeTask(task, tasks),
             connection::holdTlsRecord);
+    tls.limitShortRecords(
+        () -> connection.account().equals(LongRounds.BEFORE_LOGIN), connection::closeFaulty);
     context
         .pipeline()
         .addFirst(tasks, connection.newSocketTurns(), tls)

@@ -7,6 +7,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -19,7 +21,13 @@ import javax.net.ssl.SSLException;
  */
 public final class CompactingSslHandler extends SslHandler {
   private final LongConsumer memory;
+  private final ShortRecordLimit shortRecords = new ShortRecordLimit();
   private int chargedBytes;
+  private BooleanSupplier isLimited = () -> false;
+  private Consumer<String> faults = reason -> {};
+
+  /** Whether the connection was closed because of its short records. */
+  private boolean isRefused;
 
   /**
    * Creates the handler of one connection.
@@ -31,6 +39,17 @@ public final class CompactingSslHandler extends SslHandler {
     super(engine, tasks);
     this.memory = memory;
     setCumulator(CompactingSslHandler::cumulate);
+  }
+
+  /**
+   * Closes the connection at its {@link ShortRecordLimit}.
+   *
+   * @param isLimited is asked before each record
+   * @param faults gets the reason after the connection was closed
+   */
+  public void limitShortRecords(BooleanSupplier isLimited, Consumer<String> faults) {
+    this.isLimited = isLimited;
+    this.faults = faults;
   }
 
   /** An empty read is the only way for a subclass to replace the buffer that Netty keeps. */
@@ -63,14 +82,26 @@ public final class CompactingSslHandler extends SslHandler {
     super.channelReadComplete(context);
   }
 
-  /** Netty would keep all that follows the peer's close_notify alert, without a limit. */
+  /**
+   * Takes one record at most. Netty would keep all that follows the peer's close_notify alert,
+   * without a limit.
+   */
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out)
       throws SSLException {
-    if (sslCloseFuture().isSuccess()) {
+    if (sslCloseFuture().isSuccess() || isRefused) {
       bytes.skipBytes(bytes.readableBytes());
-    } else {
+    } else if (!isLimited.getAsBoolean()) {
       super.decode(context, bytes, out);
+    } else if (shortRecords.isReached()) {
+      isRefused = true;
+      bytes.skipBytes(bytes.readableBytes());
+      var unused = context.close();
+      faults.accept(ShortRecordLimit.REASON);
+    } else {
+      int before = bytes.readableBytes();
+      super.decode(context, bytes, out);
+      shortRecords.count(before - bytes.readableBytes());
     }
   }
 

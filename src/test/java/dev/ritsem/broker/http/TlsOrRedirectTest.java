@@ -10,6 +10,7 @@ import dev.ritsem.broker.server.SocketTurns;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.transport.BoundedLog;
+import dev.ritsem.wire.transport.TlsRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -32,6 +33,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.SubstituteLogger;
 
@@ -70,6 +73,22 @@ class TlsOrRedirectTest {
     server.writeInbound(Unpooled.wrappedBuffer(certificate.hello(5_000)));
     assertThat(memory.used()).isGreaterThan(300_000);
 
+    server.finishAndReleaseAll();
+    assertThat(memory.used()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "512, true"})
+  void aHelloMayComeInFragmentsButNotInTinyOnes(
+      int recordBytes, boolean isAnswered, @TempDir Path directory) throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+
+    server.writeInbound(
+        Unpooled.wrappedBuffer(TlsRecords.split(certificate.hello(500), recordBytes)));
+
+    assertThat(server.isOpen()).isEqualTo(isAnswered);
+    assertThat(logged).hasSize(isAnswered ? 0 : 1);
     server.finishAndReleaseAll();
     assertThat(memory.used()).isZero();
   }

@@ -15,9 +15,11 @@ import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.protocol.RequestEncoder;
 import dev.ritsem.wire.transport.EventLoops;
+import dev.ritsem.wire.transport.TlsRecords;
 import io.netty.channel.EventLoop;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that make TLS hold memory or take time. */
@@ -159,6 +162,48 @@ class TlsMemoryTest {
           "the ordinary one is still read",
           () -> server().counters().connectionsClosedFaulty() == 3);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aHelloMayComeInFragmentsButNotInTinyOnes(boolean jdkEngine) throws Exception {
+    start("SSL", jdkEngine ? JDK_ENGINE : Map.of(), new ManualClock(0), () -> {});
+    for (int recordBytes : new int[] {512, 1}) {
+      Socket client = new Socket(InetAddress.getLoopbackAddress(), server().port("TLS"));
+      unencrypted.add(client);
+      client.getOutputStream().write(TlsRecords.split(usual.hello(500), recordBytes));
+    }
+
+    assertThat(unencrypted.get(0).getInputStream().read()).as("a handshake record").isEqualTo(22);
+    InputStream refused = unencrypted.get(1).getInputStream();
+    assertThatThrownBy(() -> new DataInputStream(refused).readByte())
+        .isInstanceOf(IOException.class);
+    await("it is counted", () -> server().counters().connectionsClosedFaulty() == 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SASL_SSL, 512, true", "SASL_SSL, 1, false", "SSL, 1, true"})
+  void tinyRecordsNeedALogin(String protocol, int recordBytes, boolean isAnswered)
+      throws Exception {
+    start(protocol, Map.of());
+    SSLSocket client = connect(usual);
+    ask(client);
+    ByteBuffer request =
+        RequestEncoder.encode(
+            ApiKeys.API_VERSIONS, (short) 0, 1, "c".repeat(1_000), new ApiVersionsRequestData());
+
+    IOException failure =
+        catchIOException(
+            () -> {
+              while (request.hasRemaining()) {
+                byte[] part = new byte[Math.min(recordBytes, request.remaining())];
+                request.get(part);
+                client.getOutputStream().write(part);
+              }
+              readResponse(client);
+            });
+
+    assertThat(failure == null).isEqualTo(isAnswered);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.cluster;
 
+import dev.ritsem.wire.transport.ShortRecordLimit;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -39,6 +40,11 @@ final class OptionalTlsEngine extends SSLEngine {
 
   /** Also read by the thread that closes unfinished handshakes. */
   private volatile Mode mode;
+
+  private final ShortRecordLimit shortRecords = new ShortRecordLimit();
+
+  /** Only a side with a certificate gets as far as sending data. */
+  private boolean hasReceivedData;
 
   private boolean inboundDone;
   private boolean outboundDone;
@@ -107,7 +113,7 @@ final class OptionalTlsEngine extends SSLEngine {
     }
     if (!isPlaintext()) {
       try {
-        SSLEngineResult result = tls.unwrap(from, to, offset, length);
+        SSLEngineResult result = decrypt(from, to, offset, length);
         onReceived.accept(result.bytesConsumed());
         return result;
       } catch (SSLException e) {
@@ -130,6 +136,21 @@ final class OptionalTlsEngine extends SSLEngine {
             ? Status.OK
             : from.hasRemaining() ? Status.BUFFER_OVERFLOW : Status.BUFFER_UNDERFLOW;
     return new SSLEngineResult(status, getHandshakeStatus(), copied, copied);
+  }
+
+  /** Takes one record at most. */
+  private SSLEngineResult decrypt(ByteBuffer from, ByteBuffer[] to, int offset, int length)
+      throws SSLException {
+    if (hasReceivedData || tls.getUseClientMode()) {
+      return tls.unwrap(from, to, offset, length);
+    }
+    if (shortRecords.isReached()) {
+      throw new SSLException(ShortRecordLimit.REASON);
+    }
+    SSLEngineResult result = tls.unwrap(from, to, offset, length);
+    shortRecords.count(result.bytesConsumed());
+    hasReceivedData = result.bytesProduced() > 0;
+    return result;
   }
 
   private SSLEngineResult open() {

@@ -1,14 +1,18 @@
 package dev.ritsem.node.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.wire.transport.TlsRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 
 /** SecuringRunningClusterIT shows it with Akka's remoting. */
@@ -55,6 +59,23 @@ class OptionalTlsEngineTest {
 
     assertThat(result.getHandshakeStatus()).isEqualTo(HandshakeStatus.NEED_TASK);
     assertThat(received.position()).isZero();
+  }
+
+  @Test
+  void aHelloInTinyRecordsIsRefused() throws Exception {
+    SSLEngine server =
+        OptionalTlsEngine.accepting(tls(false), /* acceptsPlaintext= */ false, bytes -> {});
+    server.beginHandshake();
+    tls(true).wrap(text(""), sent);
+    ByteBuffer records =
+        ByteBuffer.wrap(TlsRecords.split(Arrays.copyOf(sent.array(), sent.position()), 1));
+    for (int i = 0; i < 128; i++) {
+      assertThat(server.unwrap(records, received).bytesConsumed()).isEqualTo(6);
+    }
+
+    assertThatThrownBy(() -> server.unwrap(records, received))
+        .isInstanceOf(SSLException.class)
+        .hasMessageContaining("short TLS records");
   }
 
   private static SSLEngine tls(boolean client) throws Exception {

@@ -73,6 +73,10 @@ public enum OperationLimit {
   /** The Kerberos logins of the last minutes. They stay, and are not charged. */
   REPLAY_CACHE(32),
   /**
+   * The TLS sessions that BoringSSL keeps for one port. They are native memory, and not charged.
+   */
+  TLS_SESSIONS(32),
+  /**
    * One reading of the lag of all groups, with what is kept of the previous one. A node may run
    * two: one for the console and its history, and one for the metrics of the cluster.
    */

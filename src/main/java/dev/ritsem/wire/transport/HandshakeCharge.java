@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSession;
  */
 public final class HandshakeCharge extends ChannelInboundHandlerAdapter {
   /** A short hello resumes a session, and keeps all of it in memory before it is charged. */
-  private static final int RESUMABLE_BYTES_MAX = 16_384;
+  static final int RESUMABLE_BYTES_MAX = 16_384;
 
   /**
    * After the handshake, the JDK's engine keeps an incomplete message of this size, such as a false

@@ -1,6 +1,7 @@
 package dev.ritsem.wire.transport;
 
 import dev.ritsem.base.LetterCase;
+import dev.ritsem.base.limit.OperationLimit;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
@@ -94,6 +95,8 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
         SslContextBuilder server =
             SslContextBuilder.forServer(keys)
                 .clientAuth(clientAuth(configs))
+                .sessionCacheSize(
+                    OperationLimit.TLS_SESSIONS.bytes() / HandshakeCharge.RESUMABLE_BYTES_MAX)
                 .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, CHAIN_BYTES_MAX);
         accepting = build(server, trust, configs);
       }

@@ -66,6 +66,13 @@ class OpenSslEngineFactoryTest {
   }
 
   @Test
+  void theLargestSessionsFitIntoAPartOfTheHeap() throws Exception {
+    long sessions = server("RSA", Map.of()).getSession().getSessionContext().getSessionCacheSize();
+
+    assertThat(sessions * 16_384).isBetween(1L, Runtime.getRuntime().maxMemory() / 32);
+  }
+
+  @Test
   void errorsAreReadable() {
     assertThat(
             OpenSslEngineFactory.describe(

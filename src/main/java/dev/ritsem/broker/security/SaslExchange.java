@@ -211,6 +211,7 @@ public final class SaslExchange {
       SaslMechanism chosen,
       SaslServer checking) {
     try {
+      chosen.checkShape(message);
       byte[] admitted = first ? chosen.firstMessage(message, clock) : message;
       if (admitted == null) {
         return new Checked(null, null, null);
@@ -228,6 +229,11 @@ public final class SaslExchange {
       return new Checked(response, proved, sessionMs);
     } catch (SaslAuthenticationException e) {
       return failed(ErrorCode.SASL_AUTHENTICATION_FAILED, e.getMessage());
+    } catch (StackOverflowError e) {
+      // Kafka's regular expressions recurse, and the limit for a message of SCRAM can be raised.
+      return failed(
+          ErrorCode.SASL_AUTHENTICATION_FAILED,
+          "Authentication failed: the %s message is too complex".formatted(chosen.name()));
     } catch (SaslException | RuntimeException e) {
       // What failed may tell an unauthenticated client too much.
       log.debug("Authentication of {} with {} failed", client, chosen.name(), e);

@@ -191,6 +191,13 @@ final class SaslMechanism implements AutoCloseable {
     return messageBytesMax;
   }
 
+  /** Throws Kafka's exception for a failed login if a message is too complex to be parsed. */
+  void checkShape(byte[] message) {
+    if (name.equals(OAUTHBEARER)) {
+      BearerMessages.check(message);
+    }
+  }
+
   /**
    * How long a client's session lasts: until its credential expires, and no longer than {@code
    * connections.max.reauth.ms}. Null if it does not end.

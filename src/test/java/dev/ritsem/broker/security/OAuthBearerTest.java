@@ -96,6 +96,68 @@ class OAuthBearerTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "5, 100, ''",
+    "5, 101, more than 100 extensions",
+    "5, 10000, more than 100 extensions",
+    "512, 100, Client requested an authorization id",
+    "513, 0, authorization ID of more than 512 bytes",
+    "60000, 0, authorization ID of more than 512 bytes"
+  })
+  void extensionsAndTheAuthorizationIdAreLimited(int idBytes, int extensions, String error)
+      throws Exception {
+    String message =
+        "n,a=alice%s,\u0001auth=Bearer %s\u0001%s\u0001"
+            .formatted(
+                "e".repeat(idBytes - 5),
+                issuer.sign(claims("valid")),
+                "k=v\u0001".repeat(extensions));
+    try (ListenerSecurity security = security(issuer.nodeSettings())) {
+      SaslExchange exchange = exchange(security);
+
+      SaslAuthenticateResponseData response =
+          answer(exchange, message.getBytes(StandardCharsets.UTF_8));
+
+      assertThat(exchange.isAuthenticated()).isEqualTo(error.isEmpty());
+      assertThat(Objects.toString(response.errorMessage(), "")).contains(error);
+    }
+  }
+
+  @Test
+  void theMessageAfterARejectedTokenIsLimitedToo() throws Exception {
+    try (ListenerSecurity security = security(issuer.nodeSettings())) {
+      SaslExchange exchange = exchange(security);
+      assertThat(send(exchange, "invalid").errorCode()).isZero();
+
+      SaslAuthenticateResponseData response = send(exchange, "a" + "\u0001k=v".repeat(10_000));
+
+      assertThat(response.errorCode()).isEqualTo(ErrorCode.SASL_AUTHENTICATION_FAILED.code());
+      assertThat(response.errorMessage()).contains("more than 100 extensions");
+    }
+  }
+
+  @Test
+  void aScramMessageThatOverflowsTheStackFailsTheLogin() {
+    Map<String, String> settings =
+        Map.of(
+            "sasl.enabled.mechanisms", "SCRAM-SHA-256", "sasl.server.max.receive.size", "1000000");
+    try (ListenerSecurity security =
+        new ListenerSecurity(
+            NodeSettings.of(settings),
+            "INSIDE",
+            SecurityProtocol.SASL_PLAINTEXT,
+            (user, scram) -> null)) {
+      SaslExchange exchange =
+          security.newExchange(InetAddress.getLoopbackAddress(), SystemClock.INSTANCE);
+      exchange.handshake("SCRAM-SHA-256", false);
+      String message = "n,,n=%s,r=nonce".formatted("a".repeat(500_000));
+
+      assertThat(answer(exchange, message.getBytes(StandardCharsets.UTF_8)).errorCode())
+          .isEqualTo(ErrorCode.SASL_AUTHENTICATION_FAILED.code());
+    }
+  }
+
   @Test
   void theKeySetMayComeByHttps() throws Exception {
     TestCertificate certificate = TestCertificate.make(directory, "CN=issuer", "ip:127.0.0.1");

@@ -28,9 +28,13 @@ final class RecentReplies {
 
   private final LruCache<Key, Known> replies;
 
-  private record Key(RegistryCall call, KafkaPrincipal user, InetAddress address) {
+  /**
+   * @param call as a text, whose size is known and which is quick to compare
+   */
+  private record Key(String call, KafkaPrincipal user, InetAddress address) {
     static Key of(RegistryCall call, RequestAccess user) {
-      return new Key(call, user.request().principal(), user.request().clientAddress());
+      return new Key(
+          RegistryEnvelope.text(call), user.request().principal(), user.request().clientAddress());
     }
   }
 
@@ -74,9 +78,10 @@ final class RecentReplies {
     if (!call.operation().equals(QUESTION) || reply.status() != OK) {
       return;
     }
-    long bytes = ENTRY_BYTES + reply.body().remaining() + 2L * call.toString().length();
+    Key key = Key.of(call, user);
+    long bytes = ENTRY_BYTES + reply.body().remaining() + 2L * key.call().length();
     if (bytes <= bytesMax) {
-      replies.put(Key.of(call, user), new Known(reply, acls, clock.nanoTime()), bytes);
+      replies.put(key, new Known(reply, acls, clock.nanoTime()), bytes);
     }
   }
 }

@@ -10,6 +10,7 @@ import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.routing.PayerTag;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 
@@ -32,6 +33,11 @@ public final class RegistryEnvelope {
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot serialize the request as JSON", e);
     }
+  }
+
+  /** A text that differs for different calls. */
+  static String text(RegistryCall call) {
+    return StandardCharsets.UTF_8.decode(of(call).requestData()).toString();
   }
 
   /** The request of a broker for a user, in the turn of an account. */

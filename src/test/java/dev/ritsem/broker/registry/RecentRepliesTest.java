@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RecentRepliesTest {
@@ -53,6 +55,28 @@ class RecentRepliesTest {
 
     assertThat(replies.find(subjects, ada, ACLS)).isNull();
     assertThat(replies.find(withId(1), ada, ACLS)).isNull();
+  }
+
+  @Test
+  void aKeyTakesNoMoreThanItIsCharged() {
+    RecentReplies large = new RecentReplies(2_000_000, clock);
+
+    long bytes =
+        RetainedHeap.growthBy(
+            () -> {
+              for (int id = 0; id < 30; id++) {
+                List<String> values = Stream.generate(() -> "b".repeat(2)).limit(40_000).toList();
+                RegistryCall call = withId(id);
+                large.add(
+                    new RegistryCall(call.operation(), call.values(), Map.of("x", values), ""),
+                    ada,
+                    ACLS,
+                    SCHEMA);
+              }
+            });
+
+    assertThat(bytes).isLessThan(4_000_000);
+    assertThat(large.find(withId(0), ada, ACLS)).isNull();
   }
 
   @Test

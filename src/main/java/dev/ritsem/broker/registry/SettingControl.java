@@ -22,30 +22,28 @@ final class SettingControl {
   /**
    * Changes some fields of a config.
    *
-   * @param fields null removes one
+   * @param fields an object, in which null removes a field
    */
-  static RegistryDecision<Map<String, JsonNode>> setConfig(
-      RegistryState state,
-      String subject,
-      Map<String, JsonNode> fields,
-      RegistryMemoryLimit limit) {
+  static RegistryDecision<JsonFragment> setConfig(
+      RegistryState state, String subject, JsonFragment fields, RegistryMemoryLimit limit) {
     new SubjectRules(state, subject).requireChanges();
     Setting before = state.configs().get(subject);
     Map<String, JsonFragment> merged = new TreeMap<>(before == null ? Map.of() : before.fields());
-    fields.forEach(
-        (name, value) -> {
-          boolean isLevel = name.equals(REQUESTED_LEVEL) || name.equals(SubjectRules.LEVEL);
-          String stored = isLevel ? SubjectRules.LEVEL : name;
-          if (value.isNull()) {
-            merged.remove(stored);
-          } else if (isLevel) {
-            merged.put(stored, JsonFragment.ofText(SubjectRules.level(value.asText()).name()));
-          } else if (stored.equals(SubjectRules.POLICY)) {
-            merged.put(stored, JsonFragment.ofText(SubjectRules.policy(value.asText()).name()));
-          } else {
-            merged.put(stored, JsonFragment.of(value));
-          }
-        });
+    for (Map.Entry<String, JsonNode> field : fields.tree().properties()) {
+      String name = field.getKey();
+      JsonNode value = field.getValue();
+      boolean isLevel = name.equals(REQUESTED_LEVEL) || name.equals(SubjectRules.LEVEL);
+      String stored = isLevel ? SubjectRules.LEVEL : name;
+      if (value.isNull()) {
+        merged.remove(stored);
+      } else if (isLevel) {
+        merged.put(stored, JsonFragment.ofText(SubjectRules.level(value.asText()).name()));
+      } else if (stored.equals(SubjectRules.POLICY)) {
+        merged.put(stored, JsonFragment.ofText(SubjectRules.policy(value.asText()).name()));
+      } else {
+        merged.put(stored, JsonFragment.of(value));
+      }
+    }
     merged.remove(RegistryMemoryLimit.OWNER);
     if (merged.entrySet().stream()
             .mapToLong(field -> field.getKey().length() + field.getValue().json().length())

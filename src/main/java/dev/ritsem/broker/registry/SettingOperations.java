@@ -8,7 +8,6 @@ import dev.ritsem.broker.registry.RegistryState.Setting;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.schema.CompatibilityLevel;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -120,18 +119,15 @@ final class SettingOperations {
 
   private static CompletionStage<RegistryReply> setConfig(RegistrySession session) {
     String subject = changeable(session);
-    Map<String, JsonNode> fields = new TreeMap<>();
-    for (Iterator<Map.Entry<String, JsonNode>> all = session.call().json().fields();
-        all.hasNext(); ) {
-      Map.Entry<String, JsonNode> field = all.next();
-      fields.put(field.getKey(), field.getValue());
-    }
-    if (fields.isEmpty()) {
+    JsonNode body = session.call().json();
+    if (!body.isObject() || body.isEmpty()) {
       throw RegistryException.badLevel("");
     }
+    // The change may wait for long, and only the size of its text is charged.
+    JsonFragment fields = JsonFragment.of(body);
     return session.change(
         state -> SettingControl.setConfig(state, subject, fields, session.limit()),
-        stored -> stored);
+        JsonFragment::tree);
   }
 
   private static CompletionStage<RegistryReply> setMode(RegistrySession session) {

@@ -24,6 +24,7 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.registryclient.RegistryException;
 import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.routing.BrokerClient;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +66,8 @@ public final class NodeRegistry {
   static final int FORWARDED_OF_USER_MAX = 2;
 
   /**
-   * The calls of one user that the leader has begun. Each can hold much more than its body: the
-   * schemas of its time, although they are deleted later, and a copy of one of them.
+   * The calls of one user that the leader has begun. Each can hold much more than its body: a copy
+   * of a stored schema.
    */
   private static final int IN_WORK_OF_USER_MAX = 4;
 
@@ -78,6 +79,10 @@ public final class NodeRegistry {
   private final Limiter<Object> inWork = new Limiter<>();
 
   private final Lazy<List<RegistryOperation>> operations;
+
+  /** Weak, so that a node that no longer leads keeps no state. */
+  private volatile WeakReference<StoredState> storedOfCalls =
+      new WeakReference<>(new StoredState());
 
   /**
    * What the registry uses.
@@ -228,11 +233,7 @@ public final class NodeRegistry {
   private CompletionStage<RegistryReply> ask(Open open) {
     if (!open.operation().changes()
         && TopicsImage.of(parts.images().current()).find(TOPIC) == null) {
-      return answerOnWorker(
-          CompletableFuture.completedFuture(RegistryState.EMPTY),
-          open.call(),
-          open.operation(),
-          open.caller());
+      return answerOnWorker(new StoredState(), open.call(), open.operation(), open.caller());
     }
     return parts
         .locator()
@@ -308,28 +309,33 @@ public final class NodeRegistry {
   private CompletionStage<RegistryReply> answerHere(
       RegistryCall call, RegistryOperation operation, Caller caller) {
     String owner = caller.payer();
+    StoredState stored = sharedState();
     return inWork
         .acquireWhenFree(owner, IN_WORK_OF_USER_MAX, workers(caller))
-        .thenCompose(
-            acquired -> answerOnWorker(decide(RegistryDecision::of, true), call, operation, caller))
+        .thenCompose(acquired -> stored.catchUp(writer(/* repeatable= */ true)))
+        .thenCompose(current -> answerOnWorker(stored, call, operation, caller))
         .whenComplete((reply, failure) -> inWork.release(owner, 1));
   }
 
+  /** Calls that race here may get different ones, which is as correct. */
+  private StoredState sharedState() {
+    StoredState stored = storedOfCalls.get();
+    if (stored == null) {
+      stored = new StoredState();
+      storedOfCalls = new WeakReference<>(stored);
+    }
+    return stored;
+  }
+
   private CompletionStage<RegistryReply> answerOnWorker(
-      CompletionStage<RegistryState> state,
-      RegistryCall call,
-      RegistryOperation operation,
-      Caller caller) {
+      StoredState stored, RegistryCall call, RegistryOperation operation, Caller caller) {
     PeakMemory memory = newPeakMemory(caller.payer());
     AttemptExecutor workers = new CallWorkers(workers(caller), memory);
-    return state
-        .thenCompose(
-            loaded ->
-                workers.attempt(
-                    () ->
-                        operation
-                            .answer()
-                            .apply(session(call, operation, caller, loaded, workers, memory))))
+    return workers
+        .attempt(
+            () ->
+                session(call, operation, caller, stored, workers, memory)
+                    .attempt(operation.answer()))
         .thenCompose(reply -> reply);
   }
 
@@ -364,25 +370,28 @@ public final class NodeRegistry {
       RegistryCall call,
       RegistryOperation operation,
       Caller caller,
-      RegistryState state,
+      StoredState stored,
       AttemptExecutor workers,
       PeakMemory memory) {
     return new RegistrySession(
         call,
         new SubjectPermissions(caller.user()),
-        state,
-        new RegistryWriter() {
-          @Override
-          public <R> CompletionStage<R> decide(
-              Function<RegistryState, RegistryDecision<R>> decide) {
-            TaskAttempt.throwIfAbandoned();
-            return NodeRegistry.this.decide(decide, operation.isRepeatable());
-          }
-        },
+        new CallState(stored),
+        writer(operation.isRepeatable()),
         workers,
         memory,
         parts.sizeMax(),
         new CallDeadline(parts.clock()));
+  }
+
+  private RegistryWriter writer(boolean repeatable) {
+    return new RegistryWriter() {
+      @Override
+      public <R> CompletionStage<R> decide(Function<RegistryState, RegistryDecision<R>> decide) {
+        TaskAttempt.throwIfAbandoned();
+        return NodeRegistry.this.decide(decide, repeatable);
+      }
+    };
   }
 
   /** Users take turns, so that one with large schemas does not delay the others. */

@@ -9,7 +9,7 @@ import java.util.function.Function;
 /**
  * A call at the node that answers it.
  *
- * @param state when the call began; all of it is stored
+ * @param view of the state, which is stored and at least as new as the call
  * @param writer changes the state
  * @param workers run what takes longer
  * @param memory of parsed schemas; released after each task of the workers
@@ -18,22 +18,28 @@ import java.util.function.Function;
 record RegistrySession(
     RegistryCall call,
     SubjectPermissions permissions,
-    RegistryState state,
+    CallState view,
     RegistryWriter writer,
     AttemptExecutor workers,
     PeakMemory memory,
     long sizeMax,
     CallDeadline deadline) {
+  /** Only during an attempt. */
+  RegistryState state() {
+    return view.get();
+  }
+
+  /** Runs one attempt to answer the call. */
+  CompletionStage<RegistryReply> attempt(
+      Function<RegistrySession, CompletionStage<RegistryReply>> answer) {
+    return view.during(() -> answer.apply(this));
+  }
+
   /** Answers the call anew, with the state of now. */
   CompletionStage<RegistryReply> again(
       Function<RegistrySession, CompletionStage<RegistryReply>> answer) {
-    return writer
-        .decide(RegistryDecision::of)
-        .thenApply(
-            now ->
-                new RegistrySession(
-                    call, permissions, now, writer, workers, memory, sizeMax, deadline))
-        .thenCompose(changed -> workers.attempt(() -> answer.apply(changed)))
+    return view.catchUp(writer)
+        .thenCompose(current -> workers.attempt(() -> attempt(answer)))
         .thenCompose(reply -> reply);
   }
 
@@ -50,10 +56,10 @@ record RegistrySession(
   }
 
   SchemaReader reader() {
-    return new SchemaReader(state, memory);
+    return new SchemaReader(state(), memory);
   }
 
   SubjectRules rules(String subject) {
-    return new SubjectRules(state, subject);
+    return new SubjectRules(state(), subject);
   }
 }

@@ -213,13 +213,23 @@ final class RegistryInMemory implements RegistryWriter {
     return values;
   }
 
+  private record Reader(RegistryState state) implements RegistryWriter {
+    @Override
+    public <R> CompletionStage<R> decide(Function<RegistryState, RegistryDecision<R>> decide) {
+      return CompletableFuture.completedFuture(decide.apply(state).response());
+    }
+  }
+
   /** The response to a call of any user. */
   String answer(RegistryOperation operation, RegistryCall call) {
+    StoredState stored = new StoredState();
+    // Not through this writer, whose next decision a test may have prepared for.
+    var unused = stored.catchUp(new Reader(state));
     RegistrySession session =
         new RegistrySession(
             call,
             new SubjectPermissions(new RequestAccess(new SomeRequest(user), authorizer)),
-            state,
+            new CallState(stored),
             this,
             new AttemptThreads(Runnable::run, Runnable::run, new ManualClock(0)).of(user),
             PeakMemory.uncharged(),
@@ -227,7 +237,7 @@ final class RegistryInMemory implements RegistryWriter {
             new CallDeadline(clock));
     RegistryReply reply;
     try {
-      reply = operation.answer().apply(session).toCompletableFuture().join();
+      reply = session.attempt(operation.answer()).toCompletableFuture().join();
     } catch (RegistryException fault) {
       reply = RegistryReply.of(fault);
     } catch (CompletionException e) {

@@ -8,17 +8,21 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.RetainedHeap;
+import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A call is charged by the length of its body, and a tree of it can take fifty times as much. */
+/** What calls keep while they wait. They are charged by the length of their bodies. */
 class WaitingChangesTest {
   private static final int CALLS = 10;
   private static final String NESTS =
@@ -46,25 +50,75 @@ class WaitingChangesTest {
     assertThat(bytes / CALLS).isLessThan(1_000_000);
   }
 
+  /** Each can be as large as the registry, and none but the newest is charged. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void waitingCallsKeepNoOldStates(int tasksOfEachCall) {
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    ChangingStates states = new ChangingStates();
+    LeaderElsewhere node = new LeaderElsewhere();
+    NodeRegistry registry =
+        node.registry(states, new AttemptThreads(tasks::add, tasks::add, node.clock));
+    RegistryCall call =
+        new RegistryCall("PUT /mode", Map.of(), Map.of(), "{\"mode\":\"READWRITE\"}");
+
+    for (int user = 0; user < 5; user++) {
+      RequestAccess access = new RequestAccess(new SomeRequest("user" + user), null);
+      states.isRead = true;
+      waiting.add(registry.answerHere(call, access, access.account()));
+      while (states.isRead) {
+        tasks.remove().run();
+      }
+      IntStream.range(0, tasksOfEachCall).forEach(task -> tasks.remove().run());
+    }
+    System.gc();
+
+    assertThat(states.made).hasSize(5);
+    assertThat(states.made.subList(0, 4)).allMatch(state -> state.refersTo(null));
+  }
+
+  /** Answers each read with another state, and lets changes wait. */
+  private final class ChangingStates extends NoStates {
+    private final List<WeakReference<RegistryState>> made = new ArrayList<>();
+    private boolean isRead;
+
+    @Override
+    public void tell(RegistryRequest<?> request) {
+      if (isRead) {
+        isRead = false;
+        read(request);
+      } else {
+        waiting.add(request);
+      }
+    }
+
+    private <R> void read(RegistryRequest<R> request) {
+      RegistryState state = RegistryState.EMPTY.with(new RegistryEvent.IdsUsed(Map.of()));
+      made.add(new WeakReference<>(state));
+      request
+          .reply()
+          .send(CompletableFuture.completedFuture(request.decide().apply(state).response()));
+    }
+  }
+
   private void begin(RegistryCall call) {
     ManualClock clock = new ManualClock(0);
     RegistrySession session =
         new RegistrySession(
             call,
             new SubjectPermissions(new RequestAccess(new SomeRequest("ada"), null)),
-            RegistryState.EMPTY,
+            new CallState(new StoredState()),
             new WaitingWriter(),
             new AttemptThreads(Runnable::run, Runnable::run, clock).of("ada"),
             PeakMemory.uncharged(),
             Long.MAX_VALUE,
             new CallDeadline(clock));
-    var unused =
+    RegistryOperation found =
         RegistryOperations.all(() -> "cluster").stream()
             .filter(operation -> operation.name().equals(call.operation()))
             .findFirst()
-            .orElseThrow()
-            .answer()
-            .apply(session);
+            .orElseThrow();
+    var unused = session.attempt(found.answer());
   }
 
   private final class WaitingWriter implements RegistryWriter {

@@ -1,18 +1,15 @@
 package dev.ritsem.broker.security;
 
+import dev.ritsem.wire.transport.ServerTls;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Objects;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -27,42 +24,17 @@ public final class NodeSslEngineFactory extends DefaultSslEngineFactory {
   public void configure(Map<String, ?> configs) {
     super.configure(configs);
     try {
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(
-              text(
-                  configs,
-                  SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG,
-                  KeyManagerFactory.getDefaultAlgorithm()));
-      keys.init(keystore(), TlsKeys.keyPassword(configs));
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(
-              text(
-                  configs,
-                  SslConfigs.SSL_TRUSTMANAGER_ALGORITHM_CONFIG,
-                  TrustManagerFactory.getDefaultAlgorithm()));
-      trust.init(truststore());
-      SSLContext made =
-          SSLContext.getInstance(sslContext().getProtocol(), sslContext().getProvider());
-      made.init(
-          keys.getKeyManagers(),
-          new TrustManager[] {new EitherUsage((X509TrustManager) trust.getTrustManagers()[0])},
-          null);
-      context = made;
+      X509TrustManager trust = (X509TrustManager) ServerTls.trustInClients(truststore(), configs);
+      context = ServerTls.context(this, configs, new EitherUsage(trust));
     } catch (GeneralSecurityException e) {
       throw new KafkaException(e);
     }
   }
 
-  private static String text(Map<String, ?> configs, String name, String fallback) {
-    return Objects.toString(configs.get(name), fallback);
-  }
-
   @Override
   public SSLEngine createServerSslEngine(String peerHost, int peerPort) {
-    SSLEngine engine = Objects.requireNonNull(context).createSSLEngine(peerHost, peerPort);
-    engine.setUseClientMode(false);
-    engine.setSSLParameters(super.createServerSslEngine(peerHost, peerPort).getSSLParameters());
-    return engine;
+    return ServerTls.engineLike(
+        super.createServerSslEngine(peerHost, peerPort), Objects.requireNonNull(context));
   }
 
   private record EitherUsage(X509TrustManager trust) implements X509TrustManager {

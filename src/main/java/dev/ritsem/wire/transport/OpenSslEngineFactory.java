@@ -21,17 +21,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SecurityConfig;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,45 +63,60 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
   /** Null if the JVM accepts, or if there is no private key to do it with. */
   private @Nullable SslContext accepting;
 
+  /** Null unless the JVM accepts, and asks for certificates. */
+  private @Nullable SSLContext checking;
+
   /** Null if the JVM dials. */
   private @Nullable SslContext dialling;
 
   @Override
   public void configure(Map<String, ?> configs) {
     super.configure(configs);
+    try {
+      if (suitsBoringSsl(configs)) {
+        configureBoringSsl(configs);
+      } else if (clientAuth(configs) != ClientAuth.NONE) {
+        checking =
+            ServerTls.context(this, configs, ServerTls.trustInClients(truststore(), configs));
+      }
+    } catch (GeneralSecurityException | SSLException | IllegalArgumentException e) {
+      throw new KafkaException(e);
+    }
+  }
+
+  private boolean suitsBoringSsl(Map<String, ?> configs) throws KeyStoreException {
     if (FOR_THE_JVM.stream().anyMatch(name -> isGiven(configs.get(name)))) {
-      return;
+      return false;
     }
     if (!OpenSsl.isAvailable()) {
       log.info(
           "Using the JDK's TLS implementation: {}", OpenSsl.unavailabilityCause().getMessage());
-      return;
+      return false;
     }
-    try {
-      if (!accepts(keystore()) || !accepts(truststore())) {
-        log.info("Using the JDK's TLS implementation: found keys other than RSA, P-256 and P-384");
-        return;
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(
-              text(configs, SslConfigs.SSL_TRUSTMANAGER_ALGORITHM_CONFIG));
-      trust.init(truststore());
-      SslContextBuilder client = SslContextBuilder.forClient();
-      if (keystore() != null) {
-        KeyManagerFactory keys = keys(keystore(), configs);
-        client.keyManager(keys);
-        SslContextBuilder server =
-            SslContextBuilder.forServer(keys)
-                .clientAuth(clientAuth(configs))
-                .sessionCacheSize(
-                    OperationLimit.TLS_SESSIONS.bytes() / HandshakeCharge.RESUMABLE_BYTES_MAX)
-                .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, CHAIN_BYTES_MAX);
-        accepting = build(server, trust, configs);
-      }
-      dialling = build(client, trust, configs);
-    } catch (GeneralSecurityException | SSLException | IllegalArgumentException e) {
-      throw new KafkaException(e);
+    if (!accepts(keystore()) || !accepts(truststore())) {
+      log.info("Using the JDK's TLS implementation: found keys other than RSA, P-256 and P-384");
+      return false;
     }
+    return true;
+  }
+
+  private void configureBoringSsl(Map<String, ?> configs)
+      throws GeneralSecurityException, SSLException {
+    SslContextBuilder client =
+        SslContextBuilder.forClient().trustManager(ServerTls.trust(truststore(), configs));
+    if (keystore() != null) {
+      KeyManagerFactory keys = ServerTls.keys(keystore(), configs);
+      client.keyManager(keys);
+      SslContextBuilder server =
+          SslContextBuilder.forServer(keys)
+              .clientAuth(clientAuth(configs))
+              .trustManager(ServerTls.trustInClients(truststore(), configs))
+              .sessionCacheSize(
+                  OperationLimit.TLS_SESSIONS.bytes() / HandshakeCharge.RESUMABLE_BYTES_MAX)
+              .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, CHAIN_BYTES_MAX);
+      accepting = build(server, configs);
+    }
+    dialling = build(client, configs);
   }
 
   private static boolean isGiven(@Nullable Object value) {
@@ -124,21 +137,6 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
     return true;
   }
 
-  private static KeyManagerFactory keys(KeyStore keystore, Map<String, ?> configs)
-      throws GeneralSecurityException {
-    KeyManagerFactory keys =
-        KeyManagerFactory.getInstance(text(configs, SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG));
-    keys.init(
-        keystore,
-        Stream.of(SslConfigs.SSL_KEY_PASSWORD_CONFIG, SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG)
-            .map(configs::get)
-            .filter(Objects::nonNull)
-            .findFirst()
-            .map(password -> ((Password) password).value().toCharArray())
-            .orElse(null));
-    return keys;
-  }
-
   private static ClientAuth clientAuth(Map<String, ?> configs) {
     return switch (LetterCase.lower(
         String.valueOf(configs.get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG)))) {
@@ -149,15 +147,13 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
   }
 
   /** The garbage collector frees a context, because engines may be created at any time. */
-  private static SslContext build(
-      SslContextBuilder builder, TrustManagerFactory trust, Map<String, ?> configs)
+  private static SslContext build(SslContextBuilder builder, Map<String, ?> configs)
       throws SSLException {
     Collection<?> protocols =
         (Collection<?>)
             Objects.requireNonNull(configs.get(SslConfigs.SSL_ENABLED_PROTOCOLS_CONFIG));
     return builder
         .sslProvider(SslProvider.OPENSSL)
-        .trustManager(trust)
         .protocols(protocols.stream().map(String::valueOf).toList())
         .build();
   }
@@ -169,15 +165,13 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
     return error.matches() ? LetterCase.lower(error.group(1)).replace('_', ' ') : message;
   }
 
-  private static String text(Map<String, ?> configs, String name) {
-    return String.valueOf(configs.get(name));
-  }
-
   @Override
   public SSLEngine createServerSslEngine(String peerHost, int peerPort) {
-    return accepting == null
-        ? super.createServerSslEngine(peerHost, peerPort)
-        : accepting.newEngine(UnpooledByteBufAllocator.DEFAULT, peerHost, peerPort);
+    if (accepting != null) {
+      return accepting.newEngine(UnpooledByteBufAllocator.DEFAULT, peerHost, peerPort);
+    }
+    SSLEngine engine = super.createServerSslEngine(peerHost, peerPort);
+    return checking == null ? engine : ServerTls.engineLike(engine, checking);
   }
 
   @Override

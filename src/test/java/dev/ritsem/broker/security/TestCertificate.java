@@ -94,6 +94,25 @@ public final class TestCertificate {
     return new TestCertificate(directory, keys);
   }
 
+  /** One with two intermediate authorities. Clients trust their root. */
+  public static TestCertificate belowIntermediates(Path parent) throws Exception {
+    Path directory = Files.createTempDirectory(parent, "keys");
+    List<String> authorities = List.of("root", "upper", "lower");
+    List<String> signer = List.of();
+    for (String authority : authorities) {
+      List<String> options = new ArrayList<>(List.of("-ext", "bc=ca:true", "-keyalg", "EC"));
+      options.addAll(signer);
+      keytool(directory, authority, "CN=" + authority, options);
+      signer = List.of("-signer", authority);
+    }
+    KeyStore keys =
+        keytool(directory, ALIAS, "CN=node", List.of("-signer", "lower", "-keyalg", "EC"));
+    for (String authority : authorities) {
+      keys.deleteEntry(authority);
+    }
+    return new TestCertificate(directory, keys);
+  }
+
   /** Adds a key to the store in a directory, and reads the store. */
   private static KeyStore keytool(
       Path directory, String alias, String distinguishedName, List<String> options)

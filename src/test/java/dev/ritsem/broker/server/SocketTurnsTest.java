@@ -82,11 +82,11 @@ class SocketTurnsTest {
   }
 
   @Test
-  void addressesShareOneTurnBeforeALoginAndAlternateInIt() throws Exception {
+  void addressesShareTheTurnsBeforeALoginAndAlternateInThem() throws Exception {
     List<String> order = new ArrayList<>();
     loop.submit(
             () -> {
-              for (String name : List.of("1", "1", "1", "2", "3", USER, USER)) {
+              for (String name : List.of("1", "1", "1", "2", "3", "4", "5", USER, USER)) {
                 boolean isUser = name.equals(USER);
                 rounds
                     .of(loop)
@@ -99,9 +99,11 @@ class SocketTurnsTest {
               }
             })
         .get();
-    received.acquire(7);
+    received.acquire(9);
 
-    assertThat(order).containsExactly("1", USER, "2", USER, "3", "1", "1");
+    assertThat(order)
+        .as("a round has four turns for logins, however many addresses wait")
+        .containsExactly("1", "2", "3", "4", USER, "5", "1", "1", USER);
   }
 
   @Test

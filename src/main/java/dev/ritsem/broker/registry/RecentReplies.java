@@ -4,6 +4,7 @@ import dev.ritsem.base.limit.LruCache;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.registryclient.RegistryReply;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.time.Duration;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -38,7 +39,10 @@ final class RecentReplies {
     }
   }
 
-  private record Known(RegistryReply reply, Object acls, long sinceNanos) {}
+  /**
+   * @param acls weak, because those that were replaced are not charged to anything
+   */
+  private record Known(RegistryReply reply, WeakReference<Object> acls, long sinceNanos) {}
 
   RecentReplies(long bytesMax, Clock clock) {
     this.bytesMax = bytesMax;
@@ -49,10 +53,8 @@ final class RecentReplies {
   /**
    * The reply to the same call of the same user.
    *
-   * @param acls those of now, compared by identity
+   * @param acls those of now, compared by identity: their image is another object after each change
    */
-  // The image of the ACLs is another object after each change.
-  @SuppressWarnings("ReferenceEquality")
   @Nullable RegistryReply find(RegistryCall call, RequestAccess user, Object acls) {
     if (!call.operation().equals(QUESTION)) {
       return null;
@@ -62,7 +64,7 @@ final class RecentReplies {
     if (known == null) {
       return null;
     }
-    if (known.acls() != acls || clock.nanoTime() - known.sinceNanos() > KEPT_NANOS) {
+    if (!known.acls().refersTo(acls) || clock.nanoTime() - known.sinceNanos() > KEPT_NANOS) {
       replies.remove(key);
       return null;
     }
@@ -81,7 +83,7 @@ final class RecentReplies {
     Key key = Key.of(call, user);
     long bytes = ENTRY_BYTES + reply.body().remaining() + 2L * key.call().length();
     if (bytes <= bytesMax) {
-      replies.put(key, new Known(reply, acls, clock.nanoTime()), bytes);
+      replies.put(key, new Known(reply, new WeakReference<>(acls), clock.nanoTime()), bytes);
     }
   }
 }

@@ -80,6 +80,19 @@ class RecentRepliesTest {
   }
 
   @Test
+  void aReplyDoesNotKeepTheAclsOfItsTime() {
+    long bytes =
+        RetainedHeap.growthBy(
+            () -> {
+              for (int id = 0; id < 4; id++) {
+                replies.add(withId(id), ada, new byte[10_000_000], SCHEMA);
+              }
+            });
+
+    assertThat(bytes).isLessThan(5_000_000);
+  }
+
+  @Test
   void theMemoryHasALimit() {
     for (int id = 0; id < 100; id++) {
       replies.add(withId(id), ada, ACLS, SCHEMA);

@@ -64,7 +64,7 @@ final class SchemaReads {
             .option(FORMAT, FORMAT_OPTION),
         RegistryOperation.read(
                 "/subjects/{subject}/versions/{version}/referencedby",
-                "Lists the IDs of the schemas that reference a version.",
+                "Lists the IDs of the readable schemas that reference a version.",
                 SchemaReads::users)
             .option(DELETED, DELETED_OPTION),
         RegistryOperation.read(
@@ -227,6 +227,7 @@ final class SchemaReads {
                 session
                     .state()
                     .usersOf(Set.of(used.place()))
+                    .filter(one -> session.permissions().mayRead(one.subject()))
                     .filter(one -> session.call().isSet(DELETED) || !one.deleted())
                     .map(SchemaVersion::id)
                     .distinct()

@@ -61,6 +61,7 @@ class SubjectPermissionsTest {
           .startsWith("404 {\"error_code\":40403,")
           .isEqualTo(registry.get("/schemas/ids/9" + path).replace("id 9", "id 2"));
     }
+    assertThat(registry.get("/subjects/orders-value/versions/1/referencedby")).isEqualTo("200 []");
     String check = "/compatibility/subjects/salaries-value/versions/";
     assertThat(registry.post(check + 9, RegistryInMemory.body(INT)))
         .startsWith("403 ")

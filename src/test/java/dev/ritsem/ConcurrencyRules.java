@@ -78,7 +78,6 @@ class ConcurrencyRules {
           "node/internal/assembly/",
           "node/internal/feature/HttpFeature",
           "node/internal/feature/MetricsFeature",
-          "broker/security/TlsKeys",
           // Exception: commands and test tools, whose callbacks run outside of actors.
           "tool/cli/connect/KeptProgram",
           "tool/cli/node/process/NodeRecord",

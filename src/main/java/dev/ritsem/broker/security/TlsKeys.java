@@ -14,10 +14,8 @@ import java.security.KeyStoreException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,6 +29,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslFactory;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,10 +63,10 @@ public final class TlsKeys implements AutoCloseable {
   /** Throws a {@link KafkaException} if this node cannot use the certificate. */
   private final Consumer<X509Certificate> usageCheck;
 
-  /** A factory that was replaced may still be in use by a connection that begins. */
-  private final List<SslFactory> made = Collections.synchronizedList(new ArrayList<>());
-
   private volatile SslFactory current;
+
+  /** The factory before the current one, which a connection that begins may still be using. */
+  private volatile @Nullable SslFactory replaced;
 
   /** Why the last reload failed; a file that is just being written fails once without a warning. */
   private String failure = "";
@@ -257,7 +256,10 @@ public final class TlsKeys implements AutoCloseable {
     try {
       if (current.sslEngineFactory().shouldBeRebuilt(configs)) {
         current.validateReconfiguration(configs);
-        current = load();
+        SslFactory loaded = load();
+        Utils.closeQuietly(replaced, "replaced TLS keys");
+        replaced = current;
+        current = loaded;
         log.info("Listener {} reloaded its TLS keys for new connections", listener);
       }
       failure = "";
@@ -280,12 +282,16 @@ public final class TlsKeys implements AutoCloseable {
   private SslFactory load() {
     SslFactory factory = new SslFactory(mode, clientAuth, false);
     factory.configure(configs);
-    made.add(factory);
-    if (mode == ConnectionMode.SERVER && !hasOwnEngines) {
-      KeyStoreCheck.run(factory.sslEngineFactory().keystore(), keyPassword(configs));
+    try {
+      if (mode == ConnectionMode.SERVER && !hasOwnEngines) {
+        KeyStoreCheck.run(factory.sslEngineFactory().keystore(), keyPassword(configs));
+      }
+      certificateOf(factory).ifPresent(usageCheck);
+      return factory;
+    } catch (RuntimeException e) {
+      factory.close();
+      throw e;
     }
-    certificateOf(factory).ifPresent(usageCheck);
-    return factory;
   }
 
   static char @Nullable [] keyPassword(Map<String, ?> configs) {
@@ -312,6 +318,7 @@ public final class TlsKeys implements AutoCloseable {
 
   @Override
   public void close() {
-    made.forEach(SslFactory::close);
+    Utils.closeQuietly(replaced, "replaced TLS keys");
+    current.close();
   }
 }

@@ -380,7 +380,8 @@ public final class TopicSettings {
         .build();
   }
 
-  static <T> T own(TopicSetting<T> setting, Map<String, String> topic) {
+  /** The value in a topic's own configs, or else the default. Ignores the node's settings. */
+  public static <T> T own(TopicSetting<T> setting, Map<String, String> topic) {
     String text = topic.get(setting.name());
     return text == null ? setting.defaultValue() : setting.read(text);
   }

@@ -4,6 +4,8 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.log.config.TopicSetting;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.broker.RecordLoss;
@@ -28,9 +30,6 @@ final class LeaderElection {
   /** The maximum number of leaderships that return to preferred replicas in one commit. */
   static final int BALANCED_AT_ONCE_MAX = 1_000;
 
-  private static final String UNCLEAN_KEY = "unclean.leader.election.enable";
-  private static final String MIN_ISR_KEY = "min.insync.replicas";
-
   private final TopicConfigRules rules;
   private final int imbalancePercentage;
 
@@ -45,17 +44,17 @@ final class LeaderElection {
 
   /** Whether a topic allows unclean elections, which can lose acknowledged records. */
   boolean uncleanAllowed(ClusterImage image, TopicImage topic) {
-    return Boolean.parseBoolean(config(image, topic, UNCLEAN_KEY));
+    return inForce(image, topic, TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE);
   }
 
   private int minInSyncReplicas(ClusterImage image, TopicImage topic) {
-    String value = config(image, topic, MIN_ISR_KEY);
-    return value == null ? 1 : Integer.parseInt(value.strip());
+    return inForce(image, topic, TopicSettings.MIN_INSYNC_REPLICAS);
   }
 
-  private @Nullable String config(ClusterImage image, TopicImage topic, String key) {
-    String own = topic.configs().get(key);
-    return own == null ? rules.brokerValue(image, key) : own;
+  private <T> T inForce(ClusterImage image, TopicImage topic, TopicSetting<T> setting) {
+    String own = topic.configs().get(setting.name());
+    String text = own == null ? rules.brokerValue(image, setting.name()) : own;
+    return text == null ? setting.defaultValue() : setting.read(text);
   }
 
   /** Begins the next registration of a partition, by the configs of its topic. */

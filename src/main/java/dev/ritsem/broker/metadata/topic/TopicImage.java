@@ -3,6 +3,7 @@ package dev.ritsem.broker.metadata.topic;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.log.config.TopicSetting;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.image.Stored;
 import java.util.ArrayList;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A topic with its partitions and configs.
  *
  * @param partitions by partition number, from 0; partitions are never removed
- * @param configs the topic's own configs, ordered by key; others have the broker's value
+ * @param configs the topic's own configs, as they were written, ordered by key; others have the
+ *     broker's value
  * @param tieredEpoch how often remote.storage.enable became false. What was copied in earlier
  *     epochs is being deleted, so it does not count, even if the topic is tiered again
  */
@@ -26,8 +28,6 @@ public record TopicImage(
     List<PartitionRegistration> partitions,
     Map<String, String> configs,
     @Stored(value = "tieredEpoch", omittedIfEmpty = true) int tieredEpoch) {
-
-  private static final String REMOTE_STORAGE = TopicSettings.REMOTE_STORAGE_ENABLE.name();
 
   /** Stands for each partition of an {@link #outline}. */
   private static final PartitionRegistration UNKNOWN =
@@ -52,7 +52,12 @@ public record TopicImage(
 
   /** Whether a topic exists and has remote.storage.enable=true. */
   public static boolean isTiered(@Nullable TopicImage topic) {
-    return topic != null && Boolean.parseBoolean(topic.configs().get(REMOTE_STORAGE));
+    return topic != null && topic.own(TopicSettings.REMOTE_STORAGE_ENABLE);
+  }
+
+  /** The topic's own value, parsed like the log does, or else the default. */
+  public <T> T own(TopicSetting<T> setting) {
+    return TopicSettings.own(setting, configs);
   }
 
   public boolean internal() {

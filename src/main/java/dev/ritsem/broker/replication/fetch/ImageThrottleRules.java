@@ -82,7 +82,8 @@ public final class ImageThrottleRules implements ReplicationThrottle.Rules {
     if (topic == null || registration == null || registration.isr().contains(follower)) {
       return false;
     }
-    List<String> named = List.of(topic.configs().getOrDefault(replicas.name(), "").split(","));
+    List<String> named =
+        replicas.setting().read(topic.configs().getOrDefault(replicas.name(), ""), "topic");
     return named.equals(ALL) || named.contains(partition + ":" + self);
   }
 }

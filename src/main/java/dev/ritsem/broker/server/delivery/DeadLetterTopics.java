@@ -107,7 +107,7 @@ public final class DeadLetterTopics {
     if (image == null) {
       return now.get(AUTO_CREATE) ? null : "topic %s does not exist".formatted(topic);
     }
-    return Boolean.parseBoolean(image.configs().get(TopicSettings.DEAD_LETTERS.name()))
+    return image.own(TopicSettings.DEAD_LETTERS)
         ? null
         : "topic %s does not have %s=true".formatted(topic, TopicSettings.DEAD_LETTERS.name());
   }

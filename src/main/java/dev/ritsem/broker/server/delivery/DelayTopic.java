@@ -82,10 +82,7 @@ final class DelayTopic {
 
   /** The time to live of the delayed records; -1 for no limit. */
   long recordTtlMs() {
-    String text = records.topic().configs().get(TopicSettings.RECORD_TTL_MS.name());
-    return text == null
-        ? TopicSettings.RECORD_TTL_MS.defaultValue()
-        : TopicSettings.RECORD_TTL_MS.read(text);
+    return records.topic().own(TopicSettings.RECORD_TTL_MS);
   }
 
   /** The delayed records. */

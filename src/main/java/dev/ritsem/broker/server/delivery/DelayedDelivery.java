@@ -94,7 +94,7 @@ public final class DelayedDelivery {
 
   /** Whether records of its delay topic come into this one. */
   public static boolean isOn(TopicImage target) {
-    return Boolean.parseBoolean(target.configs().get(TopicSettings.DELAYED_DELIVERY.name()));
+    return target.own(TopicSettings.DELAYED_DELIVERY);
   }
 
   /**

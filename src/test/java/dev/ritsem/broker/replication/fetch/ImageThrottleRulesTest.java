@@ -73,6 +73,16 @@ class ImageThrottleRulesTest {
   }
 
   @Test
+  void blanksAroundTheReplicasDoNotCount() {
+    publish(
+        topic(),
+        topicConfig("leader.replication.throttled.replicas", "0:2, 0:1"),
+        topicConfig("follower.replication.throttled.replicas", "* "));
+    assertThat(leading.names(TOPIC, 0, COMING)).isTrue();
+    assertThat(following.names(TOPIC, 0, COMING)).isTrue();
+  }
+
+  @Test
   void anAsteriskMeansAllReplicasAndAChangeAppliesImmediately() {
     publish(topic(), topicConfig("leader.replication.throttled.replicas", "*"));
     assertThat(leading.names(TOPIC, 0, COMING)).isTrue();

@@ -32,6 +32,12 @@ class DeadLetterTopicsTest {
   }
 
   @Test
+  void blanksAroundAValueDoNotCount() {
+    assertThat(problemOfDelayTopic("dlq.open", Map.of(DELAYS, "true", DEAD_LETTERS, "true ")))
+        .isNull();
+  }
+
+  @Test
   void theTargetNeedsThePrefixToo() {
     assertThat(problemOfDelayTopic("dlq", Map.of(DELAYS, "true", DEAD_LETTERS, "true")))
         .contains("does not start with dlq.");

@@ -31,6 +31,9 @@ final class Rebalances {
   /** The initial wait ends after this part of the delay without a new member. */
   private static final int QUIET_PARTS = 3;
 
+  /** The shortest wait before a rebalance is tried again. Members choose its timeout, even 0. */
+  private static final int REPEAT_MS_MIN = 1_000;
+
   private static final long FORMED = -1L;
 
   private final ClassicState group;
@@ -140,7 +143,7 @@ final class Rebalances {
     removeAbsent(output);
     if (!groupMembers.isEmpty() && !groupMembers.electJoinedLeader()) {
       // Only absent static members are left; they stay until their sessions expire.
-      output.schedule(JOIN_TIMER, groupMembers.rebalanceTimeoutMs());
+      output.schedule(JOIN_TIMER, Math.max(REPEAT_MS_MIN, groupMembers.rebalanceTimeoutMs()));
       return;
     }
     output.cancel(JOIN_TIMER);

@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupState>
     implements AdditionalProtocol {
+  /** The shortest wait before a refused assignment is repeated. A group's interval may be 0. */
+  private static final int RETRY_MS_MIN = 1_000;
+
   /** Streams groups. */
   public static final GroupType TYPE =
       new GroupType(
@@ -196,7 +199,9 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
     heartbeats.rolledBack();
     if (hasMembers()) {
       // A dropped event may have followed from a change of topics, which is not reported again.
-      output.schedule(StreamsGroupCore.ASSIGNMENT_TIMER, core.options().assignmentIntervalMs());
+      output.schedule(
+          StreamsGroupCore.ASSIGNMENT_TIMER,
+          Math.max(RETRY_MS_MIN, core.options().assignmentIntervalMs()));
     }
   }
 

@@ -11,6 +11,8 @@ import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroup
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Static members (KIP-345). */
 class StaticMemberTest {
@@ -195,6 +197,21 @@ class StaticMemberTest {
     assertThat(changed.isOpen()).isTrue();
     group.leave(new LeaveGroup.Leaver(members.get(1), "b", null));
     group.advanceMs(SESSION_MS);
+
+    assertThat(group.state()).isEqualTo("Empty");
+  }
+
+  /** Otherwise each such group would keep the coordinator busy, without a single request. */
+  @ParameterizedTest
+  @ValueSource(ints = {Integer.MIN_VALUE, -1, 0, 1})
+  void anAbsentMemberWithATinyRebalanceTimeoutIsNotPolled(int rebalanceMs) {
+    List<String> members = group.stable(join().instance("a"), join());
+    group.tell(join().instance("a").rebalanceMs(rebalanceMs));
+    group.leave(members.get(1));
+
+    for (int wakeUps = 0; wakeUps < 100 && !group.state().equals("Empty"); wakeUps++) {
+      group.advanceMs(group.driver.nextTimerInMs());
+    }
 
     assertThat(group.state()).isEqualTo("Empty");
   }

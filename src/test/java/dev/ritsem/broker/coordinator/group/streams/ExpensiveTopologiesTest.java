@@ -145,6 +145,23 @@ class ExpensiveTopologiesTest {
     assertThat(group.described("m").target().active().size()).isEqualTo(PARTITIONS);
   }
 
+  /** A log refuses at once while it has too few replicas. */
+  @Test
+  void aGroupWithoutAnAssignmentIntervalDoesNotSpinWhileTheLogRefuses() {
+    StreamsGroupDriver eager =
+        new StreamsGroupDriver(Map.of("streams.assignment.interval.ms", "0"));
+    eager.topic("in", 1);
+    eager.tell(Beat.join("m", "p").running(reading("0", 1)));
+    eager.log.holdAppends();
+    eager.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    eager.log.refuseNext(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+
+    eager.log.advanceMs(100);
+    assertThat(eager.log.heldAppends()).isZero();
+    eager.log.advanceMs(900);
+    assertThat(eager.log.heldAppends()).isOne();
+  }
+
   @Test
   void anAssignmentThatIsTooLargeIsRepeatedOnlyAfterAChange() {
     refuseFirstAssignment();

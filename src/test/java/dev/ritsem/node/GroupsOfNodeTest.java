@@ -9,7 +9,9 @@ import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.testkit.TestTopic;
+import dev.ritsem.wire.protocol.RequestEncoder;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,6 +117,25 @@ class GroupsOfNodeTest {
           (JoinGroupResponseData) member.receive(ApiKeys.JOIN_GROUP, JOIN_VERSION).body();
       assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.NOT_COORDINATOR);
       assertThat(stopped).succeedsWithin(LIMIT_S, TimeUnit.SECONDS);
+    }
+  }
+
+  /** Each invalid byte becomes a character of three bytes, too many for a response's string. */
+  @Test
+  void aMemberWithInvalidTextDoesNotPreventListingGroups(RitsemNode node) throws Exception {
+    try (RawClient member = new RawClient(node.boundEndpoints().get(0).port())) {
+      await("the group is coordinated", () -> isCoordinated(member));
+      JoinGroupRequestData join = firstJoin().setProtocolType("~".repeat(20_000));
+      ByteBuffer frame =
+          RequestEncoder.encode(ApiKeys.JOIN_GROUP, (short) JOIN_VERSION, 9, "raw", join);
+      for (int i = 1_000; i < 19_000; i++) {
+        frame.put(i, (byte) 0xFF);
+      }
+      member.sendBytes(frame);
+      boolean isRejected = member.isClosedByServer();
+
+      assertThat(admin.listGroups().all()).succeedsWithin(LIMIT_S, TimeUnit.SECONDS);
+      assertThat(isRejected).isTrue();
     }
   }
 

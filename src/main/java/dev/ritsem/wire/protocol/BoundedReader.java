@@ -210,10 +210,24 @@ final class BoundedReader implements Readable {
     String text = new String(readArray(length), StandardCharsets.UTF_8);
     if (text.length() != length || text.indexOf(REPLACEMENT) >= 0) {
       reserve(ECHO_BYTES_PER_BYTE * length);
+      requireEncodable(text);
     }
     if (length > NAME_BYTES_MAX) {
       longNameBytes = length;
       longNameField = fields;
+    }
+    return text;
+  }
+
+  /**
+   * Rejects text whose invalid bytes have made it too long for a string of the protocol. If it were
+   * stored, every response that lists it would fail, also those to other users.
+   */
+  static String requireEncodable(String text) {
+    if (ECHO_BYTES_PER_BYTE * text.length() > Short.MAX_VALUE
+        && text.indexOf(REPLACEMENT) >= 0
+        && text.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {
+      throw malformed("a string has too many bytes that are not valid UTF-8");
     }
     return text;
   }

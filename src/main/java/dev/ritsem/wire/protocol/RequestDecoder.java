@@ -167,7 +167,8 @@ public final class RequestDecoder {
       length = Math.min(length, KEPT_CLIENT_ID_BYTES_MAX);
     }
     if (length > KEPT_CLIENT_ID_BYTES_MAX) {
-      return StandardCharsets.UTF_8.decode(frame.slice(start, length)).toString();
+      return BoundedReader.requireEncodable(
+          StandardCharsets.UTF_8.decode(frame.slice(start, length)).toString());
     }
     if (!isLastClientId(frame, start, length)) {
       lastClientIdBytes = new byte[length];

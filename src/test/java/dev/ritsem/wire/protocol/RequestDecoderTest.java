@@ -52,18 +52,49 @@ class RequestDecoderTest {
   @Test
   void invalidTextIsChargedForItsEchoToo() {
     int length = 10_000;
-    ByteBuffer frame = ByteBuffer.allocate(16 + length);
-    frame.putShort(ApiKeys.METADATA.id).putShort((short) 1).putInt(1).putShort((short) -1);
-    frame.putInt(1).putShort((short) length);
-    while (frame.hasRemaining()) {
-      frame.put((byte) 0xFF);
-    }
     AtomicLong charged = new AtomicLong();
 
     new RequestDecoder(TABLE, SystemClock.INSTANCE, bytes -> charged.addAndGet(bytes) > 0)
-        .decode(frame.flip());
+        .decode(invalidName(length, 0));
 
     assertThat(charged.get()).isGreaterThan(5L * length);
+  }
+
+  /** Once it is stored, no response that lists it could be encoded, whoever asks. */
+  @Test
+  void textThatOutgrowsAStringOfTheProtocolIsRejected() {
+    int invalidBytes = Short.MAX_VALUE / 3;
+
+    RequestFrame longest = decoder.decode(invalidName(invalidBytes, 1));
+
+    assertThat(RequestEncoder.encode(ApiKeys.METADATA, (short) 1, 1, null, longest.body()).limit())
+        .isGreaterThan(Short.MAX_VALUE);
+    assertRefused(invalidName(invalidBytes, 2), Reason.MALFORMED);
+    assertRefused(invalidName(Short.MAX_VALUE, 0), Reason.MALFORMED);
+  }
+
+  /** Groups store it with their members, and describe it. */
+  @Test
+  void aClientIdThatOutgrowsAStringOfTheProtocolIsRejected() {
+    int length = (Short.MAX_VALUE / 3) + 1;
+    ByteBuffer frame = ByteBuffer.allocate(10 + length);
+    frame.putShort(ApiKeys.API_VERSIONS.id).putShort((short) 0).putInt(1).putShort((short) length);
+    while (frame.hasRemaining()) {
+      frame.put((byte) 0xFF);
+    }
+
+    assertRefused(frame.flip(), Reason.MALFORMED);
+  }
+
+  /** A request with a name that begins with bytes that are not UTF-8. */
+  private static ByteBuffer invalidName(int invalidBytes, int letters) {
+    ByteBuffer frame = ByteBuffer.allocate(16 + invalidBytes + letters);
+    frame.putShort(ApiKeys.METADATA.id).putShort((short) 1).putInt(1).putShort((short) -1);
+    frame.putInt(1).putShort((short) (invalidBytes + letters));
+    while (frame.hasRemaining()) {
+      frame.put((byte) (frame.remaining() > letters ? 0xFF : 'x'));
+    }
+    return frame.flip();
   }
 
   @ParameterizedTest

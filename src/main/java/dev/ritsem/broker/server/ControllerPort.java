@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.base.concurrent.FairPlaces;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.wire.transport.ClientNetwork;
 import dev.ritsem.wire.transport.EventLoops;
@@ -12,11 +13,15 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,20 +36,33 @@ import org.slf4j.LoggerFactory;
 public final class ControllerPort {
   private static final Logger log = LoggerFactory.getLogger(ControllerPort.class);
 
-  /** Connections that have not shown yet what they are. Far more than the nodes of a cluster. */
-  static final int SILENT_MAX = 200;
+  /** Connections that have not been passed on yet. Far more than the nodes of a cluster. */
+  static final int WAITING_MAX = 200;
 
-  private static final long SILENT_SECONDS_MAX = 10;
+  /** A connection counts once more for each so many bytes in its buffer. */
+  private static final int PLACE_BYTES = 16_384;
+
+  /** Connections that remoting, or the event loops, have been given and have yet to take. */
+  private static final int PASSING_MAX = 32;
+
+  private static final int PASSING_OF_ADDRESS_MAX = 4;
+
+  private static final Duration WAIT_LIMIT = Duration.ofSeconds(10);
 
   private final SocketServer clients;
   private final EventLoops loops;
-  private final SharedBudget<ClientNetwork> silent = new SharedBudget<>(SILENT_MAX);
+  private final Duration waitLimit;
+  private final SharedBudget<ClientNetwork> waiting = new SharedBudget<>(WAITING_MAX);
+  private final FairPlaces toRemoting = new FairPlaces(PASSING_MAX, PASSING_OF_ADDRESS_MAX);
+  private final FairPlaces toLoops = new FairPlaces(PASSING_MAX, PASSING_OF_ADDRESS_MAX);
 
+  private volatile @Nullable InetSocketAddress address;
   private volatile @Nullable InetSocketAddress remoting;
 
-  private ControllerPort(SocketServer clients, EventLoops loops) {
+  private ControllerPort(SocketServer clients, EventLoops loops, Duration waitLimit) {
     this.clients = clients;
     this.loops = loops;
+    this.waitLimit = waitLimit;
   }
 
   /**
@@ -54,7 +72,16 @@ public final class ControllerPort {
    */
   public static ControllerPort open(
       InetSocketAddress address, SocketServer clients, EventLoops loops) throws IOException {
-    ControllerPort port = new ControllerPort(clients, loops);
+    return open(address, clients, loops, WAIT_LIMIT);
+  }
+
+  /**
+   * @param waitLimit until a connection is passed on, and again until remoting has accepted it
+   */
+  static ControllerPort open(
+      InetSocketAddress address, SocketServer clients, EventLoops loops, Duration waitLimit)
+      throws IOException {
+    ControllerPort port = new ControllerPort(clients, loops, waitLimit);
     ChannelFuture bound =
         clients
             .bootstrap()
@@ -73,7 +100,12 @@ public final class ControllerPort {
     if (!bound.isSuccess()) {
       throw new IOException(bound.cause().getMessage(), bound.cause());
     }
+    port.address = (InetSocketAddress) bound.channel().localAddress();
     return port;
+  }
+
+  InetSocketAddress address() {
+    return Objects.requireNonNull(address);
   }
 
   /** Remoting has started at this address. Until now, nodes were disconnected. */
@@ -81,19 +113,23 @@ public final class ControllerPort {
     remoting = address;
   }
 
-  /** Reads the first bytes of a connection, and passes it on with them. */
+  /** Reads the first bytes of a connection, and passes it on with them when it has its turn. */
   private final class Router extends ChannelInboundHandlerAdapter {
     private final SocketChannel channel;
+    private final ClientNetwork client;
     private final ByteBuf received = Unpooled.buffer();
     private final SharedBudget<ClientNetwork>.Claim place;
     private final ScheduledFuture<?> limit;
 
+    /** Only while the connection waits for it. */
+    private FairPlaces.@Nullable Place turn;
+
     Router(SocketChannel channel) {
       this.channel = channel;
-      this.place =
-          silent.claimBeforeLogin(
-              ClientNetwork.of(channel.remoteAddress().getAddress()), 1, this::close);
-      this.limit = channel.eventLoop().schedule(this::close, SILENT_SECONDS_MAX, TimeUnit.SECONDS);
+      this.client = ClientNetwork.of(channel.remoteAddress().getAddress());
+      this.place = waiting.claimBeforeLogin(client, 1, this::close);
+      this.limit =
+          channel.eventLoop().schedule(this::close, waitLimit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void close() {
@@ -105,31 +141,52 @@ public final class ControllerPort {
       ByteBuf bytes = (ByteBuf) message;
       received.writeBytes(bytes);
       bytes.release();
+      place.resize(1 + received.capacity() / PLACE_BYTES);
       FirstBytes peer = FirstBytes.of(received);
-      if (peer == FirstBytes.INCOMPLETE) {
+      if (peer == FirstBytes.INCOMPLETE || turn != null) {
         return;
       }
       InetSocketAddress target = remoting;
       // A TLS hello without our protocol fails in Akka, which tells the peer why.
-      boolean isClient = peer == FirstBytes.CLIENT && clients.hasControllerListener();
-      if (target == null && !isClient) {
-        close();
-        return;
-      }
-      channel.config().setAutoRead(false);
-      received.retain();
-      context.pipeline().remove(this);
-      if (!isClient) {
-        RemotingRelay.connect(channel, received, Objects.requireNonNull(target));
+      if (peer == FirstBytes.CLIENT && clients.hasControllerListener()) {
+        waitForTurn(toLoops, this::moveToLoops);
+      } else if (target != null) {
+        waitForTurn(toRemoting, () -> RemotingRelay.connect(channel, received, target, waitLimit));
       } else {
-        channel
-            .deregister()
-            .addListener(left -> loops.group().register(channel).addListener(moved -> serve()));
+        close();
       }
     }
 
+    private void waitForTurn(FairPlaces turns, Supplier<Future<?>> passage) {
+      channel.config().setAutoRead(false);
+      turn = turns.place(client, () -> loops.aside().execute(() -> passOn(passage)));
+      if (turn.enter()) {
+        passOn(passage);
+      }
+    }
+
+    /** The turn lasts until the connection has been taken. */
+    private void passOn(Supplier<Future<?>> passage) {
+      FairPlaces.Place own = turn;
+      if (own != null && channel.isOpen()) {
+        turn = null;
+        received.retain();
+        channel.pipeline().remove(this);
+        passage.get().addListener(taken -> own.finish(1));
+      }
+    }
+
+    private Future<?> moveToLoops() {
+      Promise<Void> served = loops.aside().newPromise();
+      channel
+          .deregister()
+          .addListener(left -> loops.group().register(channel).addListener(moved -> serve(served)));
+      return served;
+    }
+
     /** On the channel's new event loop. */
-    private void serve() {
+    private void serve(Promise<Void> served) {
+      served.setSuccess(null);
       channel.config().setAutoRead(true);
       clients.acceptAtControllerListener(channel);
       channel.pipeline().fireChannelRead(received).fireChannelReadComplete();
@@ -140,6 +197,9 @@ public final class ControllerPort {
       place.release();
       limit.cancel(false);
       received.release();
+      if (turn != null) {
+        turn.leave();
+      }
     }
 
     @Override

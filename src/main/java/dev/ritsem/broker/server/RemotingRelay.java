@@ -11,6 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,18 +30,21 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
    *
    * @param accepted does not read at the moment
    * @param received what it has read before
+   * @return done when the address has accepted the connection, or has failed to
    */
-  static void connect(Channel accepted, ByteBuf received, InetSocketAddress target) {
+  static ChannelFuture connect(
+      Channel accepted, ByteBuf received, InetSocketAddress target, Duration timeout) {
     ChannelFuture dialling =
         new Bootstrap()
             .group(accepted.eventLoop())
             .channel(NioSocketChannel.class)
             .option(ChannelOption.ALLOCATOR, accepted.alloc())
             .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
             .handler(new RemotingRelay(accepted))
             .connect(target);
     Channel dialled = dialling.channel();
-    dialling.addListener(
+    return dialling.addListener(
         result -> {
           if (result.isSuccess() && accepted.isActive()) {
             if (!FirstBytes.isTls(received)) {

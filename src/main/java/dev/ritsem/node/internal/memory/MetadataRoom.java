@@ -13,6 +13,8 @@ import dev.ritsem.broker.metadata.controller.EventWrites;
 import dev.ritsem.broker.metadata.controller.GrowthLimit;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.token.DelegationTokenRequest.CreateDelegationToken;
+import dev.ritsem.broker.metadata.token.DelegationTokensImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
@@ -88,6 +90,11 @@ public final class MetadataRoom implements GrowthLimit {
     if (events.isEmpty()) {
       return;
     }
+    if (request instanceof CreateDelegationToken create) {
+      new TokenRoom(smallestRoom(image), snapshotBytesMax)
+          .check(
+              DelegationTokensImage.of(image.applyAll(events)).all(), create.token().requester());
+    }
     Map<BrokerId, Long> newReplicaBytes = replicaBytesOfUser(events, image);
     boolean needsMemory = !newReplicaBytes.isEmpty() || isOtherGrowthOfUser(request, image);
     long stored = events.stream().mapToLong(EventWrites::sizeOf).sum();
@@ -114,6 +121,13 @@ public final class MetadataRoom implements GrowthLimit {
       long most = newReplicaBytes.values().stream().reduce(0L, Math::max);
       admitUnreported(added.withCopies() + most);
     }
+  }
+
+  private long smallestRoom(ClusterImage image) {
+    return BrokersImage.of(image).byId().keySet().stream()
+        .flatMap(node -> reports.apply(node).stream())
+        .map(NodeRoom::replicaBytes)
+        .reduce(NodeRoom.UNLIMITED.replicaBytes(), Math::min);
   }
 
   /** A change that adds nothing by the measure of a limit passes it. */

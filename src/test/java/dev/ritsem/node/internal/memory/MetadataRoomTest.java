@@ -18,6 +18,8 @@ import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.controller.ControllerCore;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.token.DelegationTokenRequest.CreateDelegationToken;
+import dev.ritsem.broker.metadata.token.StoredToken;
 import dev.ritsem.broker.metadata.topic.NewPartitions;
 import dev.ritsem.broker.metadata.topic.NewReassignment;
 import dev.ritsem.broker.metadata.topic.NewTopic;
@@ -87,6 +89,25 @@ class MetadataRoomTest {
     }
     assertThat(users).as("a tenth of the room").isEqualTo(320);
     assertThat(budget.isExhausted()).isFalse();
+  }
+
+  /** Creating one needs no ACL. */
+  @Test
+  void tokensLeaveRoomForTopics() {
+    assertThatThrownBy(() -> IntStream.range(0, 1_000).forEach(i -> commit(tokenOf("user" + i))))
+        .hasMessageContaining("The delegation tokens of all users");
+
+    assertThat(ImageSize.of(cluster.image).withCopies())
+        .isBetween(memory.room().replicaBytes() / 8, memory.room().replicaBytes() / 4);
+    commit(creationOn(CROWDED, "a", 120));
+  }
+
+  @Test
+  void theTokensOfOneUserLeaveRoomForThoseOfOthers() {
+    assertThatThrownBy(() -> IntStream.range(0, 1_000).forEach(i -> commit(tokenOf("mallory"))))
+        .hasMessageContaining("The delegation tokens of User:mallory");
+
+    commit(tokenOf("alice"));
   }
 
   @Test
@@ -232,6 +253,13 @@ class MetadataRoomTest {
         List.of(
             new NewTopic(topic, NewTopic.USE_DEFAULT, NewTopic.USE_DEFAULT, elsewhere, configs)),
         false);
+  }
+
+  private CreateDelegationToken tokenOf(String user) {
+    String id = "token-" + cluster.image.version();
+    List<String> renewers = List.of("User:" + "€".repeat(1_000));
+    return new CreateDelegationToken(
+        new StoredToken(id, id, "User:" + user, "User:" + user, renewers, 0, 1_000, 1_000));
   }
 
   private static String listOf(int entries) {

@@ -191,10 +191,22 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private void keepHead(ChannelHandlerContext context, RequestHead head) {
+  /**
+   * Claims memory that the end of the connection releases. Work can finish after that end, when
+   * nothing would release a claim any more, so it then gets one that is released already.
+   */
+  private SharedBudget<String>.Claim claim(ChannelHandlerContext context, long bytes) {
+    SharedBudget<String>.Claim claim = parts.bodies().claim(owner, 0, () -> evict(context));
     if (context.channel().isActive()) {
-      keptHead = parts.bodies().claim(owner, head.bytes(), () -> evict(context));
+      claim.add(bytes);
+    } else {
+      claim.release();
     }
+    return claim;
+  }
+
+  private void keepHead(ChannelHandlerContext context, RequestHead head) {
+    keptHead = claim(context, head.bytes());
   }
 
   private void releaseHead() {
@@ -604,16 +616,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       send(context, responder, document);
     } else if (reply instanceof HttpReply.LongText text) {
       long held = Math.min(text.heldBytes(), parts.bodies().limit() / LONG_TEXT_PART);
-      response = parts.bodies().claim(owner, LONG_TEXT_BYTES + held, () -> evict(context));
+      response = claim(context, LONG_TEXT_BYTES + held);
       responder.send(text);
     } else if (reply instanceof HttpReply.Dialogue parted) {
-      dialogue =
-          new StreamedExchange(
-              context,
-              responder,
-              parted,
-              responseTasks,
-              parts.bodies().claim(owner, 0, () -> evict(context)));
+      dialogue = new StreamedExchange(context, responder, parted, responseTasks, claim(context, 0));
       dialogue.begin();
     } else if (reply instanceof HttpReply.Events events) {
       stream(context, responder, events, visitor);
@@ -632,7 +638,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Charges a response until it is sent; also an error, which may quote much of the request. */
   private void send(ChannelHandlerContext context, HttpResponder responder, Document document) {
-    response = parts.bodies().claim(owner, document.body().remaining(), () -> evict(context));
+    response = claim(context, document.body().remaining());
     responder.send(document);
   }
 
@@ -648,7 +654,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     new ChannelEventStream(
             context.channel(),
             responseTasks,
-            parts.bodies().claim(owner, 0, () -> evict(context)),
+            claim(context, 0),
             () -> parts.users().mayStay(visitor))
         .begin(events);
   }

@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that take their time, in the channel's own time. */
@@ -38,6 +40,8 @@ class SlowHttpClientTest {
   private static final long HELD_BYTES = 10_000_000;
 
   private final SharedBudget<String> memory = new SharedBudget<>(3 * RESPONSE_BYTES);
+
+  private final CompletableFuture<HttpReply> late = new CompletableFuture<>();
 
   private InetAddress client = InetAddress.getLoopbackAddress();
   private UserThreads workers = UserThreads.allButOne(Runnable::run, 8, () -> 0);
@@ -81,6 +85,7 @@ class SlowHttpClientTest {
                         call ->
                             new HttpReply.Events(
                                 stream -> stream.send("event", new byte[RESPONSE_BYTES]))),
+                HttpRoute.get("/late", "A reply that takes time.").answerLater(call -> late),
                 HttpRoute.get("/fault", "An error.")
                     .answer(
                         call -> {
@@ -181,6 +186,30 @@ class SlowHttpClientTest {
     var unused = channel.close();
 
     assertThat(memory.used()).isZero();
+  }
+
+  static List<HttpReply> replies() {
+    return List.of(
+        HttpReply.text("text/plain", "x"),
+        new HttpReply.LongText("text/plain", List.of("x").iterator(), HELD_BYTES),
+        new HttpReply.Events(stream -> stream.send("event", new byte[RESPONSE_BYTES])),
+        new HttpReply.Dialogue("text/plain", part -> new CompletableFuture<>()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("replies")
+  void aReplyForAClosedConnectionTakesNoMemory(HttpReply reply) {
+    memory.limitTo(HELD_BYTES);
+    open();
+    send("GET /late HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    var unused = channel.close();
+    SharedBudget<String>.Claim other = memory.claim("bob", HELD_BYTES - 10_000, () -> {});
+
+    late.complete(reply);
+    channel.runPendingTasks();
+
+    assertThat(memory.byOwner()).containsOnlyKeys("bob");
+    assertThat(other.isLost()).isFalse();
   }
 
   @Test

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ public final class HttpCall {
   private final RequestAccess access;
   private final boolean session;
   private final byte[] body;
-  private final BooleanSupplier isConnected;
+  private final CallConnection connection;
   private final @Nullable PendingWork pending;
   private final Executor workers;
 
@@ -50,12 +49,12 @@ public final class HttpCall {
       RequestAccess access,
       boolean session,
       byte[] body,
-      BooleanSupplier isConnected,
+      CallConnection connection,
       @Nullable PendingWork pending,
       Executor workers) {
     this.workers = workers;
     this.pending = pending;
-    this.isConnected = isConnected;
+    this.connection = connection;
     this.values = values;
     this.parameters = parameters;
     this.headers = headers;
@@ -67,19 +66,19 @@ public final class HttpCall {
   /** The same request with its body. */
   HttpCall with(byte[] received) {
     return new HttpCall(
-        values, parameters, headers, access, session, received, isConnected, pending, workers);
+        values, parameters, headers, access, session, received, connection, pending, workers);
   }
 
-  /** The same request, of a client whose connection is watched. */
-  HttpCall watched(BooleanSupplier connection) {
+  /** The same request, which knows its connection. */
+  HttpCall watched(CallConnection arrivedOn) {
     return new HttpCall(
-        values, parameters, headers, access, session, body, connection, pending, workers);
+        values, parameters, headers, access, session, body, arrivedOn, pending, workers);
   }
 
   /** The same request, whose later work counts against a limit and runs on its user's workers. */
   HttpCall countedBy(PendingWork limit, Executor ofUser) {
     return new HttpCall(
-        values, parameters, headers, access, session, body, isConnected, limit, ofUser);
+        values, parameters, headers, access, session, body, connection, limit, ofUser);
   }
 
   /** Computes an update of a stream, which is charged with its responses like a request. */
@@ -96,7 +95,7 @@ public final class HttpCall {
             access.charging(memory),
             session,
             body,
-            isConnected,
+            connection,
             pending,
             workers);
     return whilePending(() -> work.apply(update)).whenComplete((done, failure) -> memory.release());
@@ -112,9 +111,38 @@ public final class HttpCall {
     return pending == null ? work.get() : pending.during(owner(), work);
   }
 
-  /** Whether the client has closed the connection. Known only for {@link HttpRoute#unsafeGet}. */
+  /**
+   * Waits for a reading that users share, and continues on this user's workers. Otherwise the
+   * thread that ends the reading would do the work of all who wait, ahead of the next reading. Call
+   * it on those workers. Fails if the client has left by then.
+   */
+  public <T> CompletionStage<T> after(CompletionStage<T> shared) {
+    return shared.thenApplyAsync(
+        read -> {
+          requireClient();
+          return read;
+        },
+        shared.toCompletableFuture().isDone() ? Runnable::run : workers);
+  }
+
+  /** Ends work whose only purpose is a response, if no client waits for that. */
+  void requireClient() {
+    if (isAbandoned()) {
+      throw HttpException.disconnected();
+    }
+  }
+
+  /** Lets {@link #isAbandoned} notice a client that leaves from now on. */
+  void watchClient() {
+    connection.watch();
+  }
+
+  /**
+   * Whether the client is known to have closed the connection. That is reliable only for {@link
+   * HttpRoute#unsafeGet}.
+   */
   public boolean isAbandoned() {
-    return !isConnected.getAsBoolean();
+    return !connection.isOpen();
   }
 
   /** What stands in the path for a variable of the {@link HttpRoute}. */

@@ -10,6 +10,7 @@ import dev.ritsem.broker.http.HttpReply.Document;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.transport.ClientNetwork;
 import dev.ritsem.wire.transport.FrameConnection;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.CodecException;
@@ -101,6 +102,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     Parts with(HttpRoutes others) {
       return new Parts(
           others, users, sites, connections, workers, pending, bodies, turns, authorizer);
+    }
+  }
+
+  private record OfChannel(Channel channel) implements CallConnection {
+    @Override
+    public boolean isOpen() {
+      return channel.isActive();
+    }
+
+    @Override
+    public void watch() {
+      channel.eventLoop().execute(() -> HttpDecoding.watchForClose(channel.pipeline()));
     }
   }
 
@@ -432,7 +445,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                             permitted(path, access(visitor, user))
                                 .charging(Objects.requireNonNull(work)),
                             parts.users().hasSession(visitor))
-                        .countedBy(head, parts.workers().of(owner)),
+                        .countedBy(head, parts.workers().of(owner))
+                        .watched(new OfChannel(context.channel())),
                 // Only authorizers take time.
                 parts.authorizer() == null || path.permission() == null
                     ? context.executor()
@@ -517,13 +531,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (path.isUnsafeGet()) {
       // Reading shows when the client leaves.
       context.channel().config().setAutoRead(true);
-      return call.thenApply(known -> known.watched(context.channel()::isActive))
-          .thenComposeAsync(path.answer(), workers());
+      return call.thenComposeAsync(path.answer(), workers());
     }
     return path.body().bytesMax() > 0
         ? call.thenComposeAsync(
             known -> withBody(context, request, path, known), context.executor())
-        : call.thenComposeAsync(path.answer(), workers());
+        : call.thenComposeAsync(known -> withoutBody(path, known), workers());
+  }
+
+  private static CompletionStage<HttpReply> withoutBody(HttpRoute path, HttpCall call) {
+    if (!path.method().changes()) {
+      call.requireClient();
+    }
+    return path.answer().apply(call);
   }
 
   private RequestAccess access(HttpCredentials visitor, KafkaPrincipal user) {

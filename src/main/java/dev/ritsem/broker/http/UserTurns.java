@@ -8,7 +8,8 @@ import java.util.function.Supplier;
 /**
  * Lets each user have a few HTTP requests at the brokers at a time. One can hold all partitions of
  * a topic or all offsets of a group, and goes on after its client has left. The others wait, in
- * order, and then begin on their user's workers; the HTTP server bounds their number. Thread-safe.
+ * order, and then begin on their user's workers; the HTTP server bounds their number. A read is
+ * skipped if its client has left by then. Thread-safe.
  */
 public final class UserTurns {
   private static final int READS_MAX = 2;
@@ -38,9 +39,19 @@ public final class UserTurns {
       HttpMethod method, HttpCall call, Supplier<CompletionStage<T>> work) {
     boolean isRead = method == HttpMethod.GET;
     Limiter<String> running = isRead ? reads : changes;
-    return running
-        .acquireWhenFree(call.owner(), isRead ? READS_MAX : CHANGES_MAX, call.workers())
-        .thenCompose(acquired -> work.get())
+    CompletionStage<Void> turn =
+        running.acquireWhenFree(call.owner(), isRead ? READS_MAX : CHANGES_MAX, call.workers());
+    // Only if it waits: a client that just closes its output after a request seems to have left.
+    if (isRead && !turn.toCompletableFuture().isDone()) {
+      call.watchClient();
+    }
+    return turn.thenCompose(
+            acquired -> {
+              if (isRead) {
+                call.requireClient();
+              }
+              return work.get();
+            })
         .whenComplete((done, failure) -> running.release(call.owner(), 1));
   }
 }

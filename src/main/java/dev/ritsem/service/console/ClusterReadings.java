@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /**
  * What the console reads from the cluster, shared by all pages and users: each value is read again
- * when it is asked for and too old.
+ * when it is asked for and too old. A view waits for a value with {@link HttpCall#after}.
  */
 final class ClusterReadings {
   private static final Duration STATE_AGE = Duration.ofSeconds(1);
@@ -114,7 +114,7 @@ final class ClusterReadings {
 
   /** The state without the topics that the user may not see. */
   CompletionStage<ClusterState> visibleState(HttpCall call) {
-    return state.get().thenApply(known -> VisibleParts.of(call, known));
+    return call.after(state.get()).thenApply(known -> VisibleParts.of(call, known));
   }
 
   /** Waits a little for a value, so that the first state of a page is a whole one. */

@@ -57,12 +57,10 @@ final class ClusterViews {
    */
   record Nodes(int self, List<Console> others, @Nullable String doubt) {}
 
-  CompletionStage<Nodes> nodes() {
-    return readings
-        .state
-        .get()
+  CompletionStage<Nodes> nodes(HttpCall call) {
+    return call.after(readings.state.get())
         .thenCombine(
-            readings.consoles.get(),
+            call.after(readings.consoles.get()),
             (known, others) -> new Nodes(self.value(), others, doubt(known)));
   }
 
@@ -82,10 +80,9 @@ final class ClusterViews {
 
   /** The last hours of a series, as far as one of the nodes has kept them. */
   CompletionStage<List<Point>> history(HttpCall call) {
-    return readings
-        .state
-        .get()
-        .thenCombine(readings.groups.get(), (known, lags) -> requireSeries(call, known, lags))
+    return call.after(readings.state.get())
+        .thenCombine(
+            call.after(readings.groups.get()), (known, lags) -> requireSeries(call, known, lags))
         .thenCompose(known -> monitor.consoles(known, call.part("series"), call.owner()))
         .thenApply(
             reports -> {
@@ -121,8 +118,8 @@ final class ClusterViews {
   }
 
   /** The connectors of Kafka Connect with their tasks. */
-  CompletionStage<Connectors> connectors() {
-    return readings.connectors.get();
+  CompletionStage<Connectors> connectors(HttpCall call) {
+    return call.after(readings.connectors.get());
   }
 
   /**
@@ -138,8 +135,7 @@ final class ClusterViews {
         .visibleState(call)
         .thenCompose(
             known ->
-                readings
-                    .disks(known)
+                call.after(readings.disks(known))
                     .thenApply(
                         disks -> {
                           Page<PartitionReport> page =
@@ -169,9 +165,7 @@ final class ClusterViews {
               case "requests" -> client -> -client.requestsPerSecond();
               default -> client -> -client.bytesPerSecond();
             });
-    return readings
-        .clients
-        .get()
+    return call.after(readings.clients.get())
         .thenApply(
             traffic -> {
               Page<ClientTraffic.Client> page =

@@ -69,6 +69,9 @@ public final class ConsoleRoutes {
     UserTurns turns = new UserTurns();
     // A reading of the lag can take seconds, which must not delay the other views.
     UserTurns lagTurns = new UserTurns();
+    // The same goes for views that wait for all brokers, or also for the controller.
+    UserTurns brokerTurns = new UserTurns();
+    UserTurns healthTurns = new UserTurns();
     SingleFlight<Boolean, BalanceView> plans = new SingleFlight<>();
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
@@ -80,9 +83,9 @@ public final class ConsoleRoutes {
                   return HttpReply.json(Me.of(call, self, clusterId.get()));
                 }),
         HttpRoute.get("/api/nodes", "Returns the nodes and the addresses of their consoles.")
-            .live(call -> views.nodes()),
+            .live(views::nodes),
         HttpRoute.get("/api/probe.js", "Returns the script that finds responding nodes.")
-            .answerLater(call -> probe(views)),
+            .answerLater(call -> probe(call, views)),
         HttpRoute.get(
                 "/api/history/{series*}",
                 "Returns a time series of the last hours, with one sample per minute.")
@@ -90,7 +93,7 @@ public final class ConsoleRoutes {
         HttpRoute.get(
                 "/api/health", "Returns the health of the cluster, with advice for each problem.")
             .needs(AclOperation.DESCRIBE)
-            .live(health::read),
+            .live(healthTurns.reading(health::read)),
         list("/api/topics", "Returns the topics.")
             .option("internal", "If set, includes internal topics.")
             .live(turns.reading(topics::list)),
@@ -102,7 +105,7 @@ public final class ConsoleRoutes {
                 "Returns the state of partitions, with the cause of each problem.")
             .needs(AclOperation.DESCRIBE)
             .option("limit", "The maximum number of rows.")
-            .live(views::partitions),
+            .live(brokerTurns.reading(views::partitions)),
         list("/api/groups", "Returns the groups with their lag.")
             .live(lagTurns.reading(groups::list)),
         HttpRoute.get("/api/groups/{group}", "Returns a group with its members and lag.")
@@ -111,14 +114,11 @@ public final class ConsoleRoutes {
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .option("all", "If true, includes the plan for a full rebalance.")
             .option("refresh", "Ignored; lets a page force a reload.")
-            .answerLater(
-                call ->
-                    balance(
-                        monitor, plans, call.parameter("all").filter("true"::equals).isPresent())),
+            .answerLater(call -> balance(call, monitor, plans)),
         HttpRoute.get(
                 "/api/connectors", "Returns the connectors of Kafka Connect with their tasks.")
             .needs(AclOperation.DESCRIBE)
-            .live(call -> views.connectors()),
+            .live(views::connectors),
         HttpRoute.get(
                 "/api/find",
                 "Searches topics, groups and nodes by name. Ends with a note if groups are missing.")
@@ -127,7 +127,7 @@ public final class ConsoleRoutes {
         // These name users, topics and values of settings.
         list("/api/clients", "Returns the connected clients.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
-            .live(views::clients),
+            .live(brokerTurns.reading(views::clients)),
         list("/api/changes", "Lists changes to the cluster, newest first.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .live(call -> changes(call, changes)),
@@ -150,8 +150,10 @@ public final class ConsoleRoutes {
   }
 
   private static CompletionStage<HttpReply> balance(
-      ClusterMonitor monitor, SingleFlight<Boolean, BalanceView> plans, boolean allNodes) {
-    return plans.runAfresh(allNodes, () -> plan(monitor, allNodes)).thenApply(HttpReply::json);
+      HttpCall call, ClusterMonitor monitor, SingleFlight<Boolean, BalanceView> plans) {
+    boolean allNodes = call.parameter("all").filter("true"::equals).isPresent();
+    return call.after(plans.runAfresh(allNodes, () -> plan(monitor, allNodes)))
+        .thenApply(HttpReply::json);
   }
 
   private static CompletionStage<BalanceView> plan(ClusterMonitor monitor, boolean allNodes) {
@@ -164,9 +166,9 @@ public final class ConsoleRoutes {
         .thenApply(BalanceView::of);
   }
 
-  private static CompletionStage<HttpReply> probe(ClusterViews views) {
+  private static CompletionStage<HttpReply> probe(HttpCall call, ClusterViews views) {
     return views
-        .nodes()
+        .nodes(call)
         .thenApply(
             nodes ->
                 ConsoleFiles.probe(

@@ -58,9 +58,7 @@ final class GroupViews {
           case "lag" -> GroupLag.BY_LAG;
           default -> GroupLag.BY_AGE;
         };
-    return readings
-        .groups
-        .get()
+    return call.after(readings.groups.get())
         .thenApply(
             all -> {
               Page<GroupRow> page =
@@ -78,9 +76,7 @@ final class GroupViews {
 
   CompletionStage<GroupLag> one(HttpCall call) {
     String name = call.part("group");
-    return readings
-        .groups
-        .get()
+    return call.after(readings.groups.get())
         .thenApply(all -> VisibleParts.requireGroup(call, all, name, "group " + name))
         .thenApply(VisibleParts.groups(call))
         .thenApply(

@@ -60,16 +60,13 @@ final class HealthPage {
 
   CompletionStage<HealthView> read(HttpCall call) {
     CompletionStage<GroupLags> lags =
-        ClusterReadings.soon(readings.groups, ClusterReadings.UNKNOWN_GROUPS);
+        call.after(ClusterReadings.soon(readings.groups, ClusterReadings.UNKNOWN_GROUPS));
     CompletionStage<Connectors> connected =
-        ClusterReadings.soon(readings.connectors, Connectors.NONE);
-    return readings
-        .state
-        .get()
+        call.after(ClusterReadings.soon(readings.connectors, Connectors.NONE));
+    return call.after(readings.state.get())
         .thenCompose(
             whole ->
-                readings
-                    .disks(whole)
+                call.after(readings.disks(whole))
                     // They are read less often than the topics.
                     .thenApply(disks -> disks.of(whole.topics().keySet()))
                     .thenCombine(
@@ -79,7 +76,8 @@ final class HealthPage {
                                 VisibleParts.of(call, whole), disks, VisibleParts.of(call, all))))
         .thenCombine(connected, HealthView::with)
         .thenCombine(
-            readings.balancer.get(), (view, report) -> view.with(VisibleParts.of(call, report)));
+            call.after(readings.balancer.get()),
+            (view, report) -> view.with(VisibleParts.of(call, report)));
   }
 
   private HealthView health(ClusterState known, LogDirectories disks, GroupLags lags) {

@@ -186,7 +186,7 @@ final class RecordStream {
   private static CompletionStage<ClusterState> stateFor(
       HttpCall call, Refreshed<ClusterState> cluster) {
     try {
-      return call.whilePending(cluster::get);
+      return call.whilePending(() -> call.after(cluster.get()));
     } catch (HttpException tooMany) {
       return CompletableFuture.failedFuture(tooMany);
     }

@@ -9,11 +9,13 @@ import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Backoff;
+import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterReader;
+import dev.ritsem.node.internal.metrics.MetricsRoutes;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.ConsoleRoutes;
 import dev.ritsem.service.console.FaultyCluster;
@@ -63,6 +65,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -82,6 +85,8 @@ class ConsoleLoadTest {
   private final ManualAttempts attempts = new ManualAttempts();
   private final CompletableFuture<ApiMessage> response = new CompletableFuture<>();
   private Executor workers = Runnable::run;
+  private CompletableFuture<Void> read = new CompletableFuture<>();
+  private boolean isConnected = true;
   private BrokerClient brokersOfUsers = REGISTRY;
   private BrokerClient brokers =
       (broker, api, request, version) -> {
@@ -259,11 +264,14 @@ class ConsoleLoadTest {
       Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Function<String, Executor> decoders,
       Executor background) {
-    return new HttpRoutes(
+    ClusterReader reader = new ClusterReader(brokers, NODE, Runnable::run);
+    List<HttpRoute> paths =
+        new ArrayList<>(MetricsRoutes.of(new Metrics(), reader, clock, task -> {}));
+    paths.addAll(
         ConsoleRoutes.of(
             NODE,
             () -> "c",
-            new ClusterMonitor(new ClusterReader(brokers, NODE, Runnable::run), clock),
+            new ClusterMonitor(reader, clock),
             new RecordBrowser(brokers, NODE, Runnable::run, decoders, clock),
             MemoryBudget.unlimited(),
             List::of,
@@ -271,6 +279,7 @@ class ConsoleLoadTest {
             clock,
             background,
             task -> {}));
+    return new HttpRoutes(paths);
   }
 
   @Test
@@ -296,31 +305,92 @@ class ConsoleLoadTest {
     channels.forEach(EmbeddedChannel::finishAndReleaseAll);
   }
 
+  static List<String> viewsInTurns() {
+    return List.of(
+        "/api/topics",
+        "/api/topics/orders",
+        "/api/groups",
+        "/api/groups/g",
+        "/api/find",
+        "/api/history/unknown",
+        "/api/health",
+        "/api/partitions/orders",
+        "/api/clients",
+        "/metrics/cluster");
+  }
+
   @ParameterizedTest
-  @ValueSource(
-      strings = {"/api/topics", "/api/topics/orders", "/api/groups", "/api/groups/g", "/api/find"})
-  void theEndOfAReadingComputesFewViewsOfAUser(String path) {
-    CompletableFuture<Void> read = new CompletableFuture<>();
-    brokers =
-        (broker, api, request, version) ->
-            read.thenCompose(now -> cluster.send(broker, api, request, version))
-                .thenApply(ConsoleLoadTest::withBroker);
-    List<Runnable> background = new ArrayList<>();
-    workers = background::add;
-    HttpRoutes routes = views(user -> null, user -> Runnable::run, background::add);
-    Map<String, List<String>> query = Map.of("q", List.of("o"));
-    List<CompletableFuture<HttpReply>> replies =
-        IntStream.range(0, 20).mapToObj(i -> call(routes, "ada", "GET", path, query)).toList();
-    CompletableFuture<HttpReply> other = call(routes, "bob", "GET", path, query);
+  @MethodSource("viewsInTurns")
+  @ValueSource(strings = {"/api/nodes", "/api/probe.js", "/api/connectors"})
+  void aViewOfASharedReadingIsComputedOnTheWorkersOfItsUser(String path) {
+    HttpRoutes routes = viewsOfASlowReading();
+    List<Runnable> ofAda = new ArrayList<>();
+    workers = ofAda::add;
+    List<CompletableFuture<HttpReply>> replies = twentyCalls(routes, path);
+    workers = Runnable::run;
+    CompletableFuture<HttpReply> other = call(routes, "bob", "GET", path, Map.of());
 
     read.complete(null);
     assertThat(other).isDone();
-    assertThat(replies).filteredOn(CompletableFuture::isDone).hasSize(2);
+    assertThat(replies).noneMatch(CompletableFuture::isDone);
 
-    while (!background.isEmpty()) {
-      background.remove(0).run();
+    while (!ofAda.isEmpty()) {
+      ofAda.remove(0).run();
     }
     assertThat(replies).allMatch(CompletableFuture::isDone);
+  }
+
+  @ParameterizedTest
+  @MethodSource("viewsInTurns")
+  void theEndOfAReadingComputesFewViewsOfAUser(String path) {
+    HttpRoutes routes = viewsOfASlowReading();
+    List<Runnable> ofAda = new ArrayList<>();
+    workers = ofAda::add;
+    var unused = twentyCalls(routes, path);
+    read.complete(null);
+    int ofTwenty = ofAda.size();
+
+    ofAda.clear();
+    routes = viewsOfASlowReading();
+    var first = call(routes, "ada", "GET", path, Map.of());
+    read.complete(null);
+
+    assertThat(first).isNotDone();
+    assertThat(ofTwenty).isEqualTo(2 * ofAda.size());
+  }
+
+  @ParameterizedTest
+  @MethodSource("viewsInTurns")
+  void noViewIsComputedForAClientThatHasLeft(String path) {
+    List<CompletableFuture<HttpReply>> replies = twentyCalls(viewsOfASlowReading(), path);
+
+    isConnected = false;
+    read.complete(null);
+
+    assertThat(replies)
+        .allSatisfy(
+            reply ->
+                assertThat(reply)
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("disconnected"));
+  }
+
+  private List<CompletableFuture<HttpReply>> twentyCalls(HttpRoutes routes, String path) {
+    return IntStream.range(0, 20)
+        .mapToObj(i -> call(routes, "ada", "GET", path, Map.of()))
+        .toList();
+  }
+
+  /** The console and the metrics, whose brokers respond once {@link #read} is complete. */
+  private HttpRoutes viewsOfASlowReading() {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    read = end;
+    brokers =
+        (broker, api, request, version) ->
+            end.thenCompose(now -> cluster.send(broker, api, request, version))
+                .thenApply(ConsoleLoadTest::withBroker);
+    return views(user -> null);
   }
 
   @ParameterizedTest
@@ -431,6 +501,7 @@ class ConsoleLoadTest {
         .apply(
             new HttpCall(found.values(), query, EmptyHttpHeaders.INSTANCE, access, false)
                 .countedBy(new UserLimit("pending requests", 100, 100), workers)
+                .watched(() -> isConnected)
                 .with(body.getBytes(UTF_8)))
         .toCompletableFuture();
   }

@@ -213,6 +213,19 @@ class SlowHttpClientTest {
   }
 
   @Test
+  void aReadIsSkippedIfItsClientLeavesBeforeAWorkerIsFree() {
+    List<Runnable> threads = new ArrayList<>();
+    workers = UserThreads.allButOne(threads::add, 2, () -> 0);
+    open();
+    send("GET /late HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    var unused = channel.close();
+
+    threads.get(0).run();
+
+    assertThat(late.getNumberOfDependents()).isZero();
+  }
+
+  @Test
   void anonymousClientsOfOneIpv6NetworkShareTheirWorkers() throws Exception {
     List<Runnable> threads = new ArrayList<>();
     workers = UserThreads.allButOne(threads::add, 2, () -> 0);

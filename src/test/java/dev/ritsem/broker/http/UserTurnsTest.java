@@ -46,6 +46,53 @@ class UserTurnsTest {
   }
 
   @Test
+  void aReadWhoseClientLeavesWhileItWaitsIsSkipped() {
+    assertThat(send(read, "ada", 2)).hasSize(2);
+    CompletionStage<HttpReply> abandoned = read.answer().apply(ofAClientThatHasLeft());
+    assertThat(send(read, "ada", 1)).hasSize(1);
+
+    begun.get(0).completeExceptionally(HttpException.notFound("it"));
+
+    assertThat(abandoned).isCompletedExceptionally();
+    assertThat(begun).hasSize(3);
+  }
+
+  @Test
+  void aReadThatDoesNotWaitIsNotWatched() {
+    var unused = read.answer().apply(ofAClientThatHasLeft());
+
+    assertThat(begun).hasSize(1);
+  }
+
+  @Test
+  void aChangeIsMadeAlthoughItsClientHasLeft() {
+    HttpRoute change = slow(HttpRoute.change(HttpMethod.DELETE, "/topics", "Deletes topics.", 0));
+
+    var unused = change.answer().apply(ofAClientThatHasLeft().watched(() -> false));
+
+    assertThat(begun).hasSize(1);
+  }
+
+  /** As with a socket, that shows only once the connection is watched. */
+  private static HttpCall ofAClientThatHasLeft() {
+    return LimitedCalls.of("ada", Map.of(), new UserLimit("requests", 1, 1))
+        .watched(
+            new CallConnection() {
+              private boolean isWatched;
+
+              @Override
+              public boolean isOpen() {
+                return !isWatched;
+              }
+
+              @Override
+              public void watch() {
+                isWatched = true;
+              }
+            });
+  }
+
+  @Test
   void aRefusalEndsATurn() {
     HttpRoute refusing =
         turns.of(

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
@@ -40,15 +41,12 @@ final class ConsumerRoutes {
   private static final long WAIT_MS = 1_000;
   private static final long WAIT_MS_MAX = 30_000;
 
-  /** A request that waits at another node would hold up others between the two. */
+  /** A read that waited for records would hold up the others of its consumer. */
   private static final long PAUSE_MS = 100;
 
   private static final String MAX_BYTES = "max_bytes";
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
-
-  /** A list without records: {@code []}. */
-  private static final int EMPTY_BYTES = 2;
 
   private final ServiceContext node;
   private final LocalConsumers own;
@@ -110,12 +108,17 @@ final class ConsumerRoutes {
         .toList();
   }
 
-  private CompletionStage<Reply> send(BrokerId to, ConsumerCall call, RequestAccess user) {
+  private CompletionStage<Reply> send(BrokerId to, ConsumerCall call, HttpCall client) {
+    RequestAccess user = client.access();
+    Predicate<Reply> isDelivered = reply -> reply.status() == OK && !client.isAbandoned();
     if (to.equals(node.nodeId())) {
-      return own.answer(call, user);
+      CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+      return own.answer(call, user, delivered)
+          .whenComplete(
+              (reply, failure) -> delivered.complete(reply != null && isDelivered.test(reply)));
     }
     Supplier<CompletionStage<Reply>> forward =
-        () -> node.forward(to, ConsumerCall.CALL, call, user);
+        () -> new ConsumerForwarder(node, to, user).send(call, isDelivered);
     // A body waits for the other node even after its client has left.
     return call.body().isEmpty()
         ? forward.get()
@@ -123,12 +126,12 @@ final class ConsumerRoutes {
   }
 
   /** Asks one node after the other until one has the consumer. */
-  private CompletionStage<Reply> find(List<BrokerId> nodes, ConsumerCall call, RequestAccess user) {
-    return send(nodes.get(0), call, user)
+  private CompletionStage<Reply> find(List<BrokerId> nodes, ConsumerCall call, HttpCall client) {
+    return send(nodes.get(0), call, client)
         .thenCompose(
             reply ->
                 lacksConsumer(reply) && nodes.size() > 1
-                    ? find(nodes.subList(1, nodes.size()), call, user)
+                    ? find(nodes.subList(1, nodes.size()), call, client)
                     : CompletableFuture.completedFuture(reply));
   }
 
@@ -141,7 +144,7 @@ final class ConsumerRoutes {
 
   private CompletionStage<HttpReply> run(ConsumerOperation operation, HttpCall call) {
     ConsumerCall request = callOf(operation, call, call.part("instance"));
-    return find(nodes(request), request, call.access())
+    return find(nodes(request), request, call)
         .thenApply(reply -> document(reply, EmbeddedFormat.PLAIN_TYPE));
   }
 
@@ -154,7 +157,7 @@ final class ConsumerRoutes {
     String name =
         ConsumerBody.parse(call.text()).name().orElseGet(() -> node.nextUuid().toString());
     ConsumerCall request = callOf(ConsumerOperation.CREATE, call, name);
-    return send(nodes(request).get(0), request, call.access())
+    return send(nodes(request).get(0), request, call)
         .thenApply(
             reply ->
                 reply.status() == OK
@@ -192,20 +195,17 @@ final class ConsumerRoutes {
 
   private CompletionStage<Reply> readUntil(ConsumerCall read, HttpCall call, long untilNanos) {
     if (call.isAbandoned()) {
-      // Records that were read now would count as received.
       return CompletableFuture.failedFuture(
           HttpException.badRequest("the client has disconnected"));
     }
-    return find(nodes(read), read, call.access())
+    return find(nodes(read), read, call)
         .thenCompose(
-            reply -> {
-              boolean isEmpty = reply.status() == OK && reply.body().length == EMPTY_BYTES;
-              return isEmpty && node.clock().nanoTime() - untilNanos < 0
-                  ? Patterns.after(
-                      Duration.ofMillis(PAUSE_MS),
-                      node.system(),
-                      () -> readUntil(read, call, untilNanos))
-                  : CompletableFuture.completedFuture(reply);
-            });
+            reply ->
+                reply.isEmptyList() && node.clock().nanoTime() - untilNanos < 0
+                    ? Patterns.after(
+                        Duration.ofMillis(PAUSE_MS),
+                        node.system(),
+                        () -> readUntil(read, call, untilNanos))
+                    : CompletableFuture.completedFuture(reply));
   }
 }

@@ -1,8 +1,10 @@
 package dev.ritsem.service.rest;
 
 import akka.Done;
+import akka.actor.Cancellable;
 import akka.stream.Materializer;
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.limit.Limiter;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.limit.UserThreads;
@@ -10,9 +12,12 @@ import dev.ritsem.broker.http.BodySchemas;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.broker.http.UserTurns;
+import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.browse.TopicReader;
 import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.service.ServiceContext;
+import dev.ritsem.service.rest.consume.ConsumerCall;
+import dev.ritsem.service.rest.consume.ForwardedConsumerCalls;
 import dev.ritsem.service.rest.consume.HttpConsumer;
 import dev.ritsem.service.rest.consume.HttpConsumers;
 import dev.ritsem.service.rest.consume.LocalConsumers;
@@ -21,6 +26,7 @@ import dev.ritsem.service.rest.produce.SchemaEncoder;
 import dev.ritsem.service.rest.produce.TopicWriter;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.routing.BrokerClient;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -29,6 +35,7 @@ import java.util.stream.Stream;
 /** The paths of Kafka's REST APIs, for the cluster of one node. */
 final class RestRoutes {
   private static final int LAG_THREADS = 2;
+  private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
 
   private final ProduceRoutes produce;
   private final KeyAppendRoute appendToKey;
@@ -36,6 +43,8 @@ final class RestRoutes {
   private final ProducerPool producers;
   private final FollowRoutes follow;
   private final LocalConsumers consumers;
+  private final ForwardedConsumerCalls forwarded;
+  private final Cancellable expiry;
   private final ConsumerRoutes consume;
   private final ClusterRoutes cluster;
   private final LagRoutes lags;
@@ -93,6 +102,15 @@ final class RestRoutes {
                 node.clock(),
                 PatternThread.start(),
                 new UserThreads(threads, RestService.THREADS, node.clock()::threadCpuNanos)));
+    this.forwarded = new ForwardedConsumerCalls(node.memory(), node.clock(), node::nextUuid);
+    this.expiry =
+        node.system()
+            .scheduler()
+            .scheduleWithFixedDelay(
+                EXPIRY_INTERVAL,
+                EXPIRY_INTERVAL,
+                PeriodicTask.of("expire forwarded calls", forwarded::expire),
+                node.system().executionContext());
     this.consume = new ConsumerRoutes(node, consumers, quotas);
     this.producers =
         new ProducerPool(
@@ -119,13 +137,19 @@ final class RestRoutes {
             node, keyLeaders, topics, quotas, memory, new Limiter<>(), threads, decoders);
   }
 
-  LocalConsumers consumers() {
-    return consumers;
+  /** Begins a call that another node has forwarded. */
+  ForwardedConsumerCalls.Ticket begin(ConsumerCall call, RequestAccess user) {
+    return forwarded.begin(user.account(), delivered -> consumers.answer(call, user, delivered));
+  }
+
+  ForwardedConsumerCalls forwarded() {
+    return forwarded;
   }
 
   /** Ends what needs other nodes. Completes soon. */
   CompletionStage<Done> close() {
     producers.close();
+    expiry.cancel();
     return consumers.close();
   }
 

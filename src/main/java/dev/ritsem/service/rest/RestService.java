@@ -9,6 +9,7 @@ import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.rest.consume.ConsumerCall;
+import dev.ritsem.service.rest.consume.ForwardedConsumerCalls;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -55,8 +56,15 @@ public final class RestService implements Service {
     node.answer(
         ConsumerCall.CALL,
         (call, user) ->
-            CompletableFuture.supplyAsync(paths::get, threads)
-                .thenCompose(rest -> rest.consumers().answer(call, user)));
+            CompletableFuture.supplyAsync(() -> paths.get().begin(call, user), threads));
+    node.answer(
+        ForwardedConsumerCalls.REPLY,
+        (ticket, user) ->
+            CompletableFuture.supplyAsync(() -> paths.get().forwarded().progress(ticket), threads));
+    node.answer(
+        ForwardedConsumerCalls.RECEIPT,
+        (receipt, user) ->
+            CompletableFuture.supplyAsync(() -> paths.get().forwarded().end(receipt), threads));
     node.onStop(
         "records over HTTP",
         () ->

@@ -11,9 +11,12 @@ import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.rest.consume.ConsumerCall;
 import dev.ritsem.service.rest.consume.ConsumerOperation;
+import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Receipt;
+import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Ticket;
 import dev.ritsem.wire.calls.RitsemCall;
 import dev.ritsem.wire.routing.LocalMetadata;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +31,8 @@ class ConsumerRoutesTest {
   private static final int CHARACTERS = 300_000;
 
   private final MemoryBudget memory = new MemoryBudget(100_000_000);
-  private final CompletableFuture<ConsumerCall.Reply> response = new CompletableFuture<>();
+  private final CompletableFuture<Object> response = new CompletableFuture<>();
+  private final List<Object> forwarded = new ArrayList<>();
   private final LocalMetadata metadata =
       (LocalMetadata)
           Proxy.newProxyInstance(
@@ -45,7 +49,7 @@ class ConsumerRoutesTest {
                     case "nodeId" -> new BrokerId(1);
                     case "memory" -> memory;
                     case "metadata" -> metadata;
-                    case "forward" -> response;
+                    case "forward" -> forward(arguments[2]);
                     default -> throw new AssertionError(method);
                   });
 
@@ -85,6 +89,24 @@ class ConsumerRoutesTest {
                 Allocations.bytesOf(
                     () -> ConsumerCall.CALL.arguments(RitsemCall.receive(request)))))
         .allMatch(allocated -> allocated < 3 * bytes);
+  }
+
+  @Test
+  void theOtherNodeLearnsThatItsReplyDidNotArrive() {
+    CompletableFuture<HttpReply> reply = post("");
+
+    Ticket ticket = new Ticket("first");
+    response.complete(ticket);
+
+    assertThat(reply).isCompletedExceptionally();
+    assertThat(forwarded).endsWith(ticket, new Receipt(ticket, false));
+  }
+
+  private CompletableFuture<Object> forward(Object request) {
+    forwarded.add(request);
+    return request instanceof ConsumerCall
+        ? response
+        : CompletableFuture.failedFuture(new TimeoutException());
   }
 
   private static ConsumerCall commitOf(String body) {

@@ -7,7 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.time.SystemClock;
+import dev.ritsem.service.rest.consume.ConsumerCall;
+import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
+import dev.ritsem.service.rest.consume.ConsumerOperation;
+import dev.ritsem.service.rest.consume.ForwardedConsumerCalls;
+import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Receipt;
+import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Ticket;
 import dev.ritsem.testing.CollidingNames;
+import dev.ritsem.wire.calls.RitsemCall;
+import dev.ritsem.wire.transport.BlockingBrokerConnection;
+import dev.ritsem.wire.transport.BrokerAddress;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -18,12 +28,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -454,7 +468,9 @@ class RestConsumersTest {
       throws IOException, InterruptedException {
     List<String> records = new ArrayList<>();
     int partitions =
-        Set.of("log", "left", "quiet").contains(topic) ? 1 : topic.equals("jobs") ? 4 : 3;
+        Set.of("log", "left", "quiet", "dropped").contains(topic)
+            ? 1
+            : topic.equals("jobs") ? 4 : 3;
     for (int i = from; i < to; i++) {
       records.add("{\"partition\":%d,\"value\":%d}".formatted(i % partitions, i));
     }
@@ -526,6 +542,76 @@ class RestConsumersTest {
     assertThat(JSON.readTree(get(reader + "/records?timeout=5000").body())).hasSize(3);
     rest.delete(next(), reader);
     rest.delete(next(), other);
+  }
+
+  /** Each poll waits a second for the missing partition, and a call to a node may take eight. */
+  @Test
+  void pollsDoNotWaitOnAConnectionBetweenNodes() throws Exception {
+    rest.cluster().createTopic("narrow", 1, 3, Map.of());
+    String stuck = create("waiters", "r", "");
+    post(stuck + "/assignments", "{\"partitions\":[{\"topic\":\"narrow\",\"partition\":77}]}");
+
+    List<CompletableFuture<HttpResponse<String>>> polls =
+        IntStream.range(0, 13)
+            .mapToObj(i -> RestCluster.sendAsync(rest.request(i % 3, stuck + "/records?timeout=0")))
+            .toList();
+
+    assertThat(polls).extracting(poll -> poll.join().body()).containsOnly("[]");
+    rest.delete(next(), stuck);
+  }
+
+  @Test
+  void recordsWhoseReplyWasLostBetweenNodesComeAgainAndAreNotCommitted() throws Exception {
+    rest.cluster().createTopic("dropped", 1, 3, Map.of());
+    write("dropped", 0, 3);
+    String partitions = "{\"partitions\":[{\"topic\":\"dropped\",\"partition\":0}]}";
+    String first = create("droppers", "r", "");
+    post(first + "/assignments", partitions);
+
+    loseRecords("droppers", "r");
+    assertThat(read(first, 3)).isEqualTo(values(0, 3));
+
+    write("dropped", 3, 5);
+    loseRecords("droppers", "r");
+    rest.delete(next(), first);
+    String second = create("droppers", "s", "");
+    post(second + "/assignments", partitions);
+    assertThat(read(second, 2)).isEqualTo(values(3, 5));
+    rest.delete(next(), second);
+  }
+
+  /** Polls as a node does that cannot pass the records on. */
+  private static void loseRecords(String group, String name) {
+    ConsumerCall poll = new ConsumerCall(ConsumerOperation.READ, group, name, "", 100_000, "");
+    await(
+        "a reply with records",
+        () ->
+            BrokerAddress.parseList(rest.cluster().bootstrapServers()).stream()
+                .map(node -> loseReply(node, poll))
+                .anyMatch(reply -> reply.status() == 200 && !reply.isEmptyList()));
+  }
+
+  private static Reply loseReply(BrokerAddress node, ConsumerCall poll) {
+    Ticket ticket = call(node, ConsumerCall.CALL, poll);
+    await("the reply", () -> call(node, ForwardedConsumerCalls.REPLY, ticket).reply() != null);
+    Reply reply = Objects.requireNonNull(call(node, ForwardedConsumerCalls.REPLY, ticket).reply());
+    call(node, ForwardedConsumerCalls.RECEIPT, new Receipt(ticket, false));
+    return reply;
+  }
+
+  private static <Q, R> R call(BrokerAddress node, RitsemCall<Q, R> call, Q request) {
+    BlockingBrokerConnection connection =
+        new BlockingBrokerConnection(
+            node,
+            new BlockingBrokerConnection.Limits("test", 30_000, 30_000, 1 << 20),
+            SystemClock.INSTANCE);
+    try {
+      return call.result(
+          (EnvelopeResponseData)
+              connection.exchange(ApiKeys.ENVELOPE, call.request(request), (short) 0));
+    } finally {
+      connection.close();
+    }
   }
 
   @Test

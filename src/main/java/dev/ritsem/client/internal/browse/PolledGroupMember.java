@@ -103,6 +103,9 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
   /** The offsets after the delivered records, unless they are committed. */
   private final Map<TopicPartition, Long> delivered = new HashMap<>();
 
+  /** The offsets after the records of the last response, until that is known to be delivered. */
+  private final Map<TopicPartition, Long> offered = new LinkedHashMap<>();
+
   /** The starts of partitions without a committed offset, until the first read. */
   private final Map<TopicPartition, Long> resetTo = new HashMap<>();
 
@@ -204,25 +207,37 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
   }
 
   /**
-   * Notes the records of a response.
+   * Notes the records of a response. Until {@link #confirm}, they are read again and not committed.
    *
    * @param from the positions that were read
    * @param to the offsets after the records
    * @return false if a partition was revoked meanwhile; then the records must not be delivered
    */
-  public CompletionStage<Boolean> deliver(
+  public CompletionStage<Boolean> offer(
       Map<TopicPartition, Long> from, Map<TopicPartition, Long> to) {
     return ask(
         core -> {
+          offered.clear();
           if (!to.keySet().stream()
               .allMatch(one -> Objects.equals(positions.get(one), from.get(one)))) {
             return false;
           }
-          positions.keySet().removeAll(to.keySet());
-          positions.putAll(to);
-          delivered.putAll(to);
+          offered.putAll(to);
           return true;
         });
+  }
+
+  /** Moves past the records of the last {@link #offer}, which must be the last operation. */
+  public CompletionStage<Void> confirm() {
+    return calls()
+        .ask(
+            (core, done) -> {
+              positions.keySet().removeAll(offered.keySet());
+              positions.putAll(offered);
+              delivered.putAll(offered);
+              offered.clear();
+              done.complete(null);
+            });
   }
 
   /**
@@ -421,6 +436,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   private void forget(AssignedPartition assignment) {
     positions.remove(assignment.partition());
+    offered.remove(assignment.partition());
     delivered.remove(assignment.partition());
     resetTo.remove(assignment.partition());
   }

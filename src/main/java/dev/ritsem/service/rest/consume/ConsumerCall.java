@@ -26,13 +26,13 @@ public record ConsumerCall(
   private static final int UTF8_BYTES_MAX = 3;
 
   /** Only nodes may send it, because quotas are charged where the HTTP request arrives. */
-  public static final RitsemCall<ConsumerCall, Reply> CALL =
+  public static final RitsemCall<ConsumerCall, ForwardedConsumerCalls.Ticket> CALL =
       new RitsemCall<>(
           "HttpConsumer",
-          0,
+          1,
           AclOperation.CLUSTER_ACTION,
           ConsumerCall.class,
-          Reply.class,
+          ForwardedConsumerCalls.Ticket.class,
           BYTES_MAX);
 
   /** The heap that the body takes while another node has the call: as text, and in the request. */
@@ -55,7 +55,16 @@ public record ConsumerCall(
   /** The HTTP response. Errors are responses, too. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Reply(int status, byte[] body) {
+    private static final int OK = 200;
     private static final int NO_CONTENT = 204;
+
+    /** A list without records: {@code []}. */
+    private static final int EMPTY_BYTES = 2;
+
+    /** For the reply to a read: whether it has succeeded without records. */
+    public boolean isEmptyList() {
+      return status == OK && body.length == EMPTY_BYTES;
+    }
 
     static Reply noContent() {
       return new Reply(NO_CONTENT, new byte[0]);

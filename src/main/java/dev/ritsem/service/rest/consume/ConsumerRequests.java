@@ -89,6 +89,22 @@ final class ConsumerRequests {
     };
   }
 
+  /**
+   * Ends a request that was answered. The next one must wait for this, whichever node it comes
+   * through, because it depends on whether the client has the records.
+   */
+  CompletionStage<Void> settle(ConsumerCall call, Reply reply, CompletionStage<Boolean> delivered) {
+    if (call.operation() != ConsumerOperation.READ || reply.status() != OK) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // Even a read without records may have passed markers and aborted transactions.
+    return reply.isEmptyList()
+        ? consumer.confirmRead()
+        : delivered.thenCompose(
+            isDelivered ->
+                isDelivered ? consumer.confirmRead() : CompletableFuture.completedFuture(null));
+  }
+
   private CompletionStage<Void> refreshIfDue() {
     long now = parts.clock().nanoTime();
     if (now - refreshedNanos < REFRESH_NANOS) {

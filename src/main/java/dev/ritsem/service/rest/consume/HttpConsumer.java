@@ -276,8 +276,14 @@ public final class HttpConsumer {
                 check
                     .apply(positions.keySet())
                     .thenCompose(allowed -> poll(positions, records).run(peak))
-                    .thenCompose(reached -> current.deliver(positions, reached)))
+                    .thenCompose(reached -> current.offer(positions, reached)))
         .thenApply(areOwn -> areOwn ? records : noRecords(bytesMax));
+  }
+
+  /** The result of the last {@link #read} goes to the client. Otherwise it is read again. */
+  CompletionStage<Void> confirmRead() {
+    PolledGroupMember current = member.get();
+    return current == null ? done(null) : current.confirm();
   }
 
   private RecordPoll poll(Map<TopicPartition, Long> positions, ConsumedRecords records) {

@@ -12,6 +12,7 @@ import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** One HTTP consumer: runs its requests one after the other, until it is closed. */
@@ -23,14 +24,21 @@ final class HttpConsumerActor {
 
   private sealed interface Operation extends Command {}
 
-  /** A request of the consumer's owner. */
-  record Request(ConsumerCall call, RequestAccess user, ActorRef<Reply> replyTo)
+  /** A request of the consumer's owner; see {@link LocalConsumers#answer}. */
+  record Request(
+      ConsumerCall call,
+      RequestAccess user,
+      CompletionStage<Boolean> delivered,
+      ActorRef<Reply> replyTo)
       implements Operation {}
 
   /** Ends the consumer after the requests that wait. */
   record Close() implements Operation {}
 
   private record Answered(Reply reply) implements Command {}
+
+  /** It is known whether the reply was delivered. */
+  private record Settled() implements Command {}
 
   private final ActorContext<Command> context;
   private final ConsumerRequests requests;
@@ -60,6 +68,7 @@ final class HttpConsumerActor {
         .onMessage(Request.class, this::onRequest)
         .onMessage(Close.class, this::enqueue)
         .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Settled.class, settled -> onSettled())
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
@@ -94,10 +103,19 @@ final class HttpConsumerActor {
   }
 
   private Behavior<Command> onAnswered(Answered answered) {
-    if (!(operations.remove() instanceof Request ended)) {
+    if (!(operations.element() instanceof Request ended)) {
       return Behaviors.stopped();
     }
     ended.replyTo().tell(answered.reply());
+    // After a failure, the records are read again.
+    context.pipeToSelf(
+        requests.settle(ended.call(), answered.reply(), ended.delivered()),
+        (done, failure) -> new Settled());
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onSettled() {
+    operations.remove();
     if (!operations.isEmpty()) {
       begin(operations.element());
     }

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -58,8 +59,12 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
 
   sealed interface Command {}
 
-  /** A request of a user who may read the group. */
-  record Request(ConsumerCall call, RequestAccess user, ActorRef<Reply> replyTo)
+  /** A request of a user who may read the group; see {@link LocalConsumers#answer}. */
+  record Request(
+      ConsumerCall call,
+      RequestAccess user,
+      CompletionStage<Boolean> delivered,
+      ActorRef<Reply> replyTo)
       implements Command {}
 
   /** Creates a consumer for a user who may read the group. */
@@ -215,7 +220,9 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
       timers.startSingleTimer(new Unused(key), IDLE);
       entry
           .actor()
-          .tell(new HttpConsumerActor.Request(request.call(), request.user(), request.replyTo()));
+          .tell(
+              new HttpConsumerActor.Request(
+                  request.call(), request.user(), request.delivered(), request.replyTo()));
     }
     return this;
   }

@@ -39,28 +39,41 @@ public final class LocalConsumers {
             () -> SupervisionTree.of(system).spawn(HttpConsumers.create(parts), "http-consumers"));
   }
 
-  /** Answers a request. Errors are responses, too. */
-  public CompletionStage<Reply> answer(ConsumerCall call, RequestAccess user) {
+  /**
+   * Answers a request. Errors are responses, too.
+   *
+   * @param delivered whether the reply to a read is a success that goes to the client. Must
+   *     complete soon after the reply, because the consumer waits for it
+   */
+  public CompletionStage<Reply> answer(
+      ConsumerCall call, RequestAccess user, CompletionStage<Boolean> delivered) {
     return CompletableFuture.completedFuture(call)
-        .thenCompose(one -> one.body().isEmpty() ? askLater(one, user) : charged(one, user))
+        .thenCompose(
+            one ->
+                one.body().isEmpty()
+                    ? askLater(one, user, delivered)
+                    : charged(one, user, delivered))
         .exceptionally(Reply::of);
   }
 
   /** A body waits for its consumer even after its client has left. */
-  private CompletionStage<Reply> charged(ConsumerCall call, RequestAccess user) {
+  private CompletionStage<Reply> charged(
+      ConsumerCall call, RequestAccess user, CompletionStage<Boolean> delivered) {
     return new UserMemory(parts.memory())
         .during(
             user.account(),
             (long) Character.BYTES * call.body().length(),
-            () -> askLater(call, user));
+            () -> askLater(call, user, delivered));
   }
 
-  private CompletionStage<Reply> askLater(ConsumerCall call, RequestAccess user) {
+  private CompletionStage<Reply> askLater(
+      ConsumerCall call, RequestAccess user, CompletionStage<Boolean> delivered) {
     return CompletableFuture.completedFuture(call)
-        .thenComposeAsync(one -> ask(one, user), parts.threads().of(user.account()));
+        .thenComposeAsync(one -> ask(one, user, delivered), parts.threads().of(user.account()));
   }
 
-  private CompletionStage<Reply> ask(ConsumerCall call, RequestAccess user) {
+  private CompletionStage<Reply> ask(
+      ConsumerCall call, RequestAccess user, CompletionStage<Boolean> delivered) {
     if (!user.allows(AclOperation.READ, ResourceType.GROUP, call.group())) {
       throw HttpException.missingPermission(
           user, "Read", "group", ShellWords.option("--group", call.group()));
@@ -73,7 +86,7 @@ public final class LocalConsumers {
         parent.get(),
         replyTo ->
             options == null
-                ? new HttpConsumers.Request(call, user, replyTo)
+                ? new HttpConsumers.Request(call, user, delivered, replyTo)
                 : new HttpConsumers.Create(call, options, user, replyTo),
         ANSWER_MAX,
         system.scheduler());

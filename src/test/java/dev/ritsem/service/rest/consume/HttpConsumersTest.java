@@ -166,7 +166,7 @@ class HttpConsumersTest {
         operation == CREATE
             ? new HttpConsumers.Create(
                 call, ConsumerBody.parse("{}").options(), sender, client.getRef())
-            : new HttpConsumers.Request(call, sender, client.getRef()));
+            : new HttpConsumers.Request(call, sender, new CompletableFuture<>(), client.getRef()));
     return client;
   }
 

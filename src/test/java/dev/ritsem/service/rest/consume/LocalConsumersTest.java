@@ -29,7 +29,8 @@ class LocalConsumersTest {
     return consumers
         .answer(
             new ConsumerCall(ConsumerOperation.COMMIT, "group", "one", "", 0, body),
-            new RequestAccess(new SomeRequest(user), null))
+            new RequestAccess(new SomeRequest(user), null),
+            new CompletableFuture<>())
         .toCompletableFuture();
   }
 

@@ -7,6 +7,7 @@ import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.server.delivery.DelayedDelivery;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,7 +53,7 @@ class PaddedConfigsTest {
   }
 
   private TopicImage topicWith(String name, String value) {
-    TopicSettings.find(name).read(value);
+    Objects.requireNonNull(TopicSettings.find(name)).read(value);
     TopicImage topic = cluster.assigned("a", 0, 1);
     cluster.apply(new TopicEvent.TopicConfigsChanged(topic.id(), Map.of(name, value), Set.of()));
     return cluster.topic("a");

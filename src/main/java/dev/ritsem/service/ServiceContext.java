@@ -7,6 +7,7 @@ import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.admin.AdminConnection;
@@ -38,6 +39,8 @@ public interface ServiceContext {
   Settings settings();
 
   Clock clock();
+
+  Timers timers();
 
   /** Is charged with whatever a user makes the service hold. */
   MemoryBudget memory();

@@ -1,6 +1,5 @@
 package dev.ritsem.service.rest;
 
-import akka.pattern.Patterns;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -19,7 +18,6 @@ import dev.ritsem.service.rest.consume.LocalConsumers;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +52,6 @@ final class ConsumerRoutes {
 
   ConsumerRoutes(ServiceContext node, LocalConsumers own, UserQuotas quotas) {
     this.node = node;
-
     this.own = own;
     this.quotas = quotas;
   }
@@ -153,7 +150,6 @@ final class ConsumerRoutes {
   }
 
   private CompletionStage<HttpReply> create(HttpCall call, String prefix) {
-
     String name =
         ConsumerBody.parse(call.text()).name().orElseGet(() -> node.nextUuid().toString());
     ConsumerCall request = callOf(ConsumerOperation.CREATE, call, name);
@@ -194,18 +190,15 @@ final class ConsumerRoutes {
   }
 
   private CompletionStage<Reply> readUntil(ConsumerCall read, HttpCall call, long untilNanos) {
-    if (call.isAbandoned()) {
-      return CompletableFuture.failedFuture(
-          HttpException.badRequest("the client has disconnected"));
-    }
-    return find(nodes(read), read, call)
-        .thenCompose(
-            reply ->
-                reply.isEmptyList() && node.clock().nanoTime() - untilNanos < 0
-                    ? Patterns.after(
-                        Duration.ofMillis(PAUSE_MS),
-                        node.system(),
-                        () -> readUntil(read, call, untilNanos))
-                    : CompletableFuture.completedFuture(reply));
+    return new Polling<>(
+            node.timers(),
+            () ->
+                call.isAbandoned()
+                    ? CompletableFuture.<Reply>failedFuture(
+                        HttpException.badRequest("the client has disconnected"))
+                    : find(nodes(read), read, call),
+            reply -> !reply.isEmptyList() || node.clock().nanoTime() - untilNanos >= 0,
+            () -> PAUSE_MS)
+        .run();
   }
 }

@@ -139,7 +139,8 @@ final class RestRoutes {
 
   /** Begins a call that another node has forwarded. */
   ForwardedConsumerCalls.Ticket begin(ConsumerCall call, RequestAccess user) {
-    return forwarded.begin(user.account(), delivered -> consumers.answer(call, user, delivered));
+    return forwarded.begin(
+        user.account(), delivered -> consumers.answerForwarded(call, user, delivered));
   }
 
   ForwardedConsumerCalls forwarded() {

@@ -1,25 +1,35 @@
 package dev.ritsem.service.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
+import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.http.HttpReply;
 import dev.ritsem.broker.http.LimitedCalls;
 import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.rest.consume.ConsumerCall;
+import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import dev.ritsem.service.rest.consume.ConsumerOperation;
+import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Progress;
 import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Receipt;
 import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Ticket;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.calls.RitsemCall;
 import dev.ritsem.wire.routing.LocalMetadata;
 import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.junit.jupiter.api.Test;
@@ -33,6 +43,12 @@ class ConsumerRoutesTest {
   private final MemoryBudget memory = new MemoryBudget(100_000_000);
   private final CompletableFuture<Object> response = new CompletableFuture<>();
   private final List<Object> forwarded = new ArrayList<>();
+  private final ManualClock clock = new ManualClock(0);
+  private final Queue<Runnable> paused = new ArrayDeque<>();
+
+  /** To the requests that follow a call. Once they are used up, those time out. */
+  private final Queue<CompletableFuture<Object>> laterResponses = new ArrayDeque<>();
+
   private final LocalMetadata metadata =
       (LocalMetadata)
           Proxy.newProxyInstance(
@@ -48,6 +64,8 @@ class ConsumerRoutesTest {
                   switch (method.getName()) {
                     case "nodeId" -> new BrokerId(1);
                     case "memory" -> memory;
+                    case "clock" -> clock;
+                    case "timers" -> (Timers) this::afterMs;
                     case "metadata" -> metadata;
                     case "forward" -> forward(arguments[2]);
                     default -> throw new AssertionError(method);
@@ -97,16 +115,61 @@ class ConsumerRoutesTest {
 
     Ticket ticket = new Ticket("first");
     response.complete(ticket);
+    endPauses();
 
     assertThat(reply).isCompletedExceptionally();
-    assertThat(forwarded).endsWith(ticket, new Receipt(ticket, false));
+    assertThat(forwarded).containsSequence(ticket, new Receipt(ticket, false));
+  }
+
+  /** A chain of as many stages would overflow the stack, and never complete. */
+  @Test
+  void aReplyIsAwaitedWithFewRequestsAndAnyNumberOfThem() {
+    int waits = 20_000;
+    laterResponses.addAll(Collections.nCopies(waits, completedFuture(new Progress(null))));
+    laterResponses.add(completedFuture(new Progress(new Reply(204, new byte[0]))));
+    CompletableFuture<HttpReply> reply = post("");
+
+    response.complete(new Ticket("first"));
+    endPauses();
+
+    assertThat(reply).isCompleted();
+    assertThat(clock.nowMs()).isBetween(990L * waits, 1_000L * waits);
+  }
+
+  @Test
+  void aLostConnectionLosesNeitherTheReplyNorItsReceipt() {
+    CompletableFuture<Object> lost = CompletableFuture.failedFuture(new DisconnectException());
+    Progress records = new Progress(new Reply(200, new byte[10]));
+    laterResponses.addAll(
+        List.of(lost, completedFuture(records), lost, completedFuture(new Object())));
+    CompletableFuture<HttpReply> reply = post("");
+
+    Ticket ticket = new Ticket("first");
+    response.complete(ticket);
+    endPauses();
+
+    assertThat(reply).isCompleted();
+    Receipt receipt = new Receipt(ticket, true);
+    assertThat(forwarded).endsWith(ticket, ticket, receipt, receipt);
   }
 
   private CompletableFuture<Object> forward(Object request) {
     forwarded.add(request);
     return request instanceof ConsumerCall
         ? response
-        : CompletableFuture.failedFuture(new TimeoutException());
+        : Objects.requireNonNullElse(
+            laterResponses.poll(), CompletableFuture.failedFuture(new TimeoutException()));
+  }
+
+  private void afterMs(long delayMs, Runnable task) {
+    clock.advanceMs(delayMs);
+    paused.add(task);
+  }
+
+  private void endPauses() {
+    while (!paused.isEmpty()) {
+      paused.remove().run();
+    }
   }
 
   private static ConsumerCall commitOf(String body) {

@@ -12,6 +12,7 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.history.HistoryImage;
@@ -261,6 +262,11 @@ final class NodeServiceContext implements ServiceContext {
         .inTurnsOf(user.account(), forwarding)
         .send(to, ApiKeys.ENVELOPE, EnvelopeUser.of(user).addTo(call.request(request)))
         .thenApply(response -> call.result((EnvelopeResponseData) response));
+  }
+
+  @Override
+  public Timers timers() {
+    return node.timers();
   }
 
   @Override

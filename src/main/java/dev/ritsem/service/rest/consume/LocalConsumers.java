@@ -14,6 +14,7 @@ import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -21,6 +22,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * The way to this node's {@link HttpConsumers}, which start with the first request. Thread-safe.
  */
 public final class LocalConsumers {
+  /** A forwarded request while it waits, with its user and without its texts. */
+  private static final long FORWARDED_BYTES = 4_000;
+
   /** Longer than the requests that may wait at a consumer. */
   private static final Duration ANSWER_MAX = Duration.ofMinutes(2);
 
@@ -53,6 +57,21 @@ public final class LocalConsumers {
                 one.body().isEmpty()
                     ? askLater(one, user, delivered)
                     : charged(one, user, delivered))
+        .exceptionally(Reply::of);
+  }
+
+  /** The same for a request of another node, which no HTTP connection pays for here. */
+  public CompletionStage<Reply> answerForwarded(
+      ConsumerCall call, RequestAccess user, CompletionStage<Boolean> delivered) {
+    long characters =
+        Stream.of(call.group(), call.instance(), call.accepted(), user.account())
+            .mapToLong(String::length)
+            .sum();
+    return CompletableFuture.completedFuture(FORWARDED_BYTES + Character.BYTES * characters)
+        .thenCompose(
+            bytes ->
+                new UserMemory(parts.memory())
+                    .during(user.account(), bytes, () -> answer(call, user, delivered)))
         .exceptionally(Reply::of);
   }
 

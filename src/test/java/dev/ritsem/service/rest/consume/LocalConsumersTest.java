@@ -43,6 +43,19 @@ class LocalConsumersTest {
   }
 
   @Test
+  void allTextsOfAForwardedRequestAreCharged() {
+    String text = "x".repeat(100_000);
+    ConsumerCall call = new ConsumerCall(ConsumerOperation.READ, text, text, text, 0, "");
+    RequestAccess ada = new RequestAccess(new SomeRequest("ada"), null);
+
+    assertThat(consumers.answerForwarded(call, ada, new CompletableFuture<>())).isNotDone();
+
+    assertThat(memory.used()).isGreaterThan(600_000);
+    assertThat(consumers.answerForwarded(call, ada, new CompletableFuture<>()))
+        .isCompletedWithValueMatching(reply -> reply.status() == 429);
+  }
+
+  @Test
   void bodiesThatWaitAreCharged() {
     assertThat(commit("ada", " ".repeat(300_000))).isNotDone();
 

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * end with tagged fields) or has lengths of fixed width.
  */
 public final class FieldWriter {
+  /** For one {@code char}. */
+  private static final int UTF8_BYTES_MAX = 3;
+
   /** The length of a null array. */
   public static final int NULL_LENGTH = -1;
 
@@ -93,6 +96,12 @@ public final class FieldWriter {
 
   public FieldWriter uuid(TopicId id) {
     return int64(id.mostSignificantBits()).int64(id.leastSignificantBits());
+  }
+
+  /** Whether a text fits into a string. Invalid bytes that were decoded take three bytes each. */
+  public static boolean fits(String text) {
+    return text.length() <= Short.MAX_VALUE / UTF8_BYTES_MAX
+        || text.getBytes(StandardCharsets.UTF_8).length <= Short.MAX_VALUE;
   }
 
   public FieldWriter string(@Nullable String text) {

@@ -3,6 +3,7 @@ package dev.ritsem.broker.coordinator.group.classic;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.metadata.topic.TopicNames;
+import dev.ritsem.wire.record.FieldWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -229,7 +230,11 @@ public final class ConsumerProtocol {
     }
     byte[] bytes = new byte[length];
     in.get(bytes);
-    return new String(bytes, StandardCharsets.UTF_8);
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    if (!FieldWriter.fits(text)) {
+      throw new IllegalArgumentException("a name has too many bytes that are not valid UTF-8");
+    }
+    return text;
   }
 
   private static void skipBytes(ByteBuffer in) {

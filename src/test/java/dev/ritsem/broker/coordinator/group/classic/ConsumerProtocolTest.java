@@ -37,6 +37,18 @@ class ConsumerProtocolTest {
     assertThat(read.hasGeneration()).isEqualTo(version >= 2);
   }
 
+  /** Each invalid byte becomes a character of three bytes, and the group could not store it. */
+  @Test
+  void aNameThatOutgrowsAStringOfTheProtocolIsMalformed() {
+    byte[] name = new byte[20_000];
+    Arrays.fill(name, (byte) 0xFF);
+    ByteBuffer subscription = ByteBuffer.allocate(12 + name.length);
+    subscription.putShort((short) 0).putInt(1).putShort((short) name.length).put(name).putInt(-1);
+
+    assertThat(ConsumerProtocol.subscription(Bytes.wrap(subscription.array())).isPresent())
+        .isFalse();
+  }
+
   @Test
   void anAssignmentThatWouldFillTheHeapIsNotRead() {
     List<TopicPartition> many =

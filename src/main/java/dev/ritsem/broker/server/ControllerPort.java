@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairPlaces;
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.ClientNetwork;
 import dev.ritsem.wire.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
@@ -45,9 +46,12 @@ public final class ControllerPort {
   /** Connections that remoting, or the event loops, have been given and have yet to take. */
   private static final int PASSING_MAX = 32;
 
-  private static final int PASSING_OF_ADDRESS_MAX = 4;
+  static final int PASSING_OF_ADDRESS_MAX = 4;
 
   private static final Duration WAIT_LIMIT = Duration.ofSeconds(10);
+
+  /** The turn of an address that floods lasts this part of the limit longer. */
+  private static final int FLOOD_PAUSE_PART = 10;
 
   private final SocketServer clients;
   private final EventLoops loops;
@@ -56,13 +60,17 @@ public final class ControllerPort {
   private final FairPlaces toRemoting = new FairPlaces(PASSING_MAX, PASSING_OF_ADDRESS_MAX);
   private final FairPlaces toLoops = new FairPlaces(PASSING_MAX, PASSING_OF_ADDRESS_MAX);
 
+  /** Used only by the port's event loop. */
+  private final FloodingAddresses flooding;
+
   private volatile @Nullable InetSocketAddress address;
   private volatile @Nullable InetSocketAddress remoting;
 
-  private ControllerPort(SocketServer clients, EventLoops loops, Duration waitLimit) {
+  private ControllerPort(SocketServer clients, EventLoops loops, Clock clock, Duration waitLimit) {
     this.clients = clients;
     this.loops = loops;
     this.waitLimit = waitLimit;
+    this.flooding = new FloodingAddresses(clock);
   }
 
   /**
@@ -71,17 +79,22 @@ public final class ControllerPort {
    * @throws IOException if the port cannot be bound
    */
   public static ControllerPort open(
-      InetSocketAddress address, SocketServer clients, EventLoops loops) throws IOException {
-    return open(address, clients, loops, WAIT_LIMIT);
+      InetSocketAddress address, SocketServer clients, EventLoops loops, Clock clock)
+      throws IOException {
+    return open(address, clients, loops, clock, WAIT_LIMIT);
   }
 
   /**
    * @param waitLimit until a connection is passed on, and again until remoting has accepted it
    */
   static ControllerPort open(
-      InetSocketAddress address, SocketServer clients, EventLoops loops, Duration waitLimit)
+      InetSocketAddress address,
+      SocketServer clients,
+      EventLoops loops,
+      Clock clock,
+      Duration waitLimit)
       throws IOException {
-    ControllerPort port = new ControllerPort(clients, loops, waitLimit);
+    ControllerPort port = new ControllerPort(clients, loops, clock, waitLimit);
     ChannelFuture bound =
         clients
             .bootstrap()
@@ -151,7 +164,7 @@ public final class ControllerPort {
       if (peer == FirstBytes.CLIENT && clients.hasControllerListener()) {
         waitForTurn(toLoops, this::moveToLoops);
       } else if (target != null) {
-        waitForTurn(toRemoting, () -> RemotingRelay.connect(channel, received, target, waitLimit));
+        waitForTurn(toRemoting, () -> relay(target));
       } else {
         close();
       }
@@ -174,6 +187,23 @@ public final class ControllerPort {
         channel.pipeline().remove(this);
         passage.get().addListener(taken -> own.finish(1));
       }
+    }
+
+    /**
+     * Remoting does not know the addresses, and keeps only the newest handshakes. So a flood gets
+     * long turns here, and leaves those of nodes time to finish.
+     */
+    private Future<?> relay(InetSocketAddress target) {
+      flooding.accepted(client);
+      long pauseMs = flooding.contains(client) ? waitLimit.toMillis() / FLOOD_PAUSE_PART : 0;
+      Promise<Void> over = loops.aside().newPromise();
+      Runnable end = () -> over.setSuccess(null);
+      RemotingRelay.connect(channel, received, target, waitLimit)
+          .addListener(
+              dialled -> {
+                var unused = loops.aside().schedule(end, pauseMs, TimeUnit.MILLISECONDS);
+              });
+      return over;
     }
 
     private Future<?> moveToLoops() {

@@ -32,6 +32,7 @@ class ControllerPortTest {
   /** Of a flood from one address, with those in the kernel's queue for remoting. */
   private static final int OPEN_MAX = ControllerPort.WAITING_MAX + 20;
 
+  private final ManualClock clock = new ManualClock(0);
   private final InetAddress loopback = InetAddress.getLoopbackAddress();
   private final CompletableFuture<Void> loopsGoOn = new CompletableFuture<>();
   private final List<Closeable> sockets = new ArrayList<>();
@@ -41,7 +42,7 @@ class ControllerPortTest {
 
   @BeforeEach
   void start() throws IOException {
-    fixture = new ServerFixture(new ManualClock(0), Map.of("socket.listen.backlog.size", "1000"));
+    fixture = new ServerFixture(clock, Map.of("socket.listen.backlog.size", "1000"));
     fixture.server.secure(
         NodeSettings.of(
             Map.of(
@@ -54,7 +55,11 @@ class ControllerPortTest {
     sockets.add(remoting);
     port =
         ControllerPort.open(
-            new InetSocketAddress(loopback, 0), fixture.server, fixture.loops, Duration.ofHours(1));
+            new InetSocketAddress(loopback, 0),
+            fixture.server,
+            fixture.loops,
+            clock,
+            Duration.ofHours(1));
     port.relayTo(new InetSocketAddress(loopback, remoting.getLocalPort()));
   }
 
@@ -102,6 +107,22 @@ class ControllerPortTest {
     List<SocketChannel> flood = connect(ControllerPort.WAITING_MAX, "127.0.0.1", incompleteHello);
 
     await(() -> countOpen(flood) <= ControllerPort.WAITING_MAX / 2);
+  }
+
+  /** Remoting keeps only the newest handshakes, so a flood would cut those of nodes short. */
+  @Test
+  void anAddressThatFloodsRemotingIsSlowedDown() throws IOException {
+    for (int i = 1; i < 500 + ControllerPort.PASSING_OF_ADDRESS_MAX; i++) {
+      connect(1, "127.0.0.1", NODE);
+      assertThat(acceptAtRemoting()).isEqualTo(NODE);
+    }
+
+    connect(10, "127.0.0.1", NODE);
+
+    for (int i = 0; i < 10; i++) {
+      connect(1, "127.0.0.2", "AKKA2");
+      assertThat(acceptAtRemoting()).isEqualTo("AKKA2");
+    }
   }
 
   private String acceptAtRemoting() throws IOException {

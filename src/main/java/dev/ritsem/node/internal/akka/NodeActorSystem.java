@@ -139,7 +139,12 @@ public final class NodeActorSystem {
     NodeAddress own = cluster.bindAddress();
     ControllerPort port;
     try {
-      port = ControllerPort.open(new InetSocketAddress(own.host(), own.port()), server, loops);
+      port =
+          ControllerPort.open(
+              new InetSocketAddress(own.host(), own.port()),
+              server,
+              loops,
+              parts.sources().clock());
     } catch (IOException e) {
       throw cannotListen(own, e);
     }

@@ -1,6 +1,8 @@
 package dev.ritsem.base.limit;
 
+import dev.ritsem.base.Sha256;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.stream.Collectors;
 
 /** Names that clients choose for themselves, as far as a node keeps or quotes them. */
@@ -13,7 +15,27 @@ public final class ClientNames {
   /** As in the longest name of a topic. */
   private static final int QUOTED_CHARACTERS_MAX = 249;
 
+  private static final int ACCOUNT_CHARACTERS_MAX = 128;
+  private static final int ACCOUNT_HASH_BYTES = 16;
+
+  /** Leaves room for the hash. */
+  private static final int ACCOUNT_BEGINNING = 90;
+
   private ClientNames() {}
+
+  /**
+   * The name of a user's account. Budgets and queues keep it without charging for it, so a long one
+   * becomes its beginning and a hash. The name of an account stays as it is.
+   */
+  public static String account(String name) {
+    if (name.length() <= ACCOUNT_CHARACTERS_MAX) {
+      return name;
+    }
+    boolean splitsPair = Character.isLowSurrogate(name.charAt(ACCOUNT_BEGINNING));
+    return name.substring(0, ACCOUNT_BEGINNING - (splitsPair ? 1 : 0))
+        + "..."
+        + HexFormat.of().formatHex(Sha256.of(name), 0, ACCOUNT_HASH_BYTES);
+  }
 
   /** The beginnings of the first few names, for a message: a request may have megabytes of them. */
   public static String quoted(String separator, Collection<String> names) {

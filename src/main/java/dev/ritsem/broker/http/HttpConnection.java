@@ -4,6 +4,7 @@ import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpReply.Document;
@@ -426,7 +427,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             .whenCompleteAsync(
                 (user, failure) -> {
                   if (user != null) {
-                    owner = user.equals(KafkaPrincipal.ANONYMOUS) ? owner : user.toString();
+                    owner =
+                        user.equals(KafkaPrincipal.ANONYMOUS)
+                            ? owner
+                            : ClientNames.account(user.toString());
                     parts.connections().isOf(context.channel(), user);
                     parts.pending().add(owner);
                     isPending = true;

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.http;
 
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.wire.transport.ClientNetwork;
@@ -88,7 +89,7 @@ final class OpenConnections {
       move(channel, users, user.toString(), () -> close(channel));
       SharedBudget<String>.Claim tls = channel.attr(TLS_MEMORY).get();
       if (tls != null) {
-        tls.moveTo(user.toString());
+        tls.moveTo(ClientNames.account(user.toString()));
       }
     }
   }

@@ -97,7 +97,7 @@ public interface Connection {
 
   /** The name of the {@link #owner} in the node's memory budget. */
   default String account() {
-    return owner().toString();
+    return ClientNames.account(owner().toString());
   }
 
   /** Equal for the connections whose produce requests keep their order among each other. */

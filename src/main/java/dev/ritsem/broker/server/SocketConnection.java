@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.security.ListenerSecurity;
 import dev.ritsem.broker.security.SaslExchange;
 import dev.ritsem.broker.server.ConnectionCounters.Event;
@@ -248,7 +249,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     ListenerChannel.loggedIn(channel);
     Object owner = owner();
-    account = owner.toString();
+    account = ClientNames.account(owner.toString());
     String reason =
         "connections, pending requests and unread responses exceed the memory budget, and"
             + " this client uses the most";

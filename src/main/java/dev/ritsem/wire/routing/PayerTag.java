@@ -1,7 +1,7 @@
 package dev.ritsem.wire.routing;
 
+import dev.ritsem.base.limit.ClientNames;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -27,18 +27,16 @@ public final class PayerTag {
 
   private PayerTag() {}
 
-  /** Names the payer of a request, or of a part of one, that has none yet. A long name is cut. */
+  /** Names the payer of a request, or of a part of one, that has none yet. */
   public static void add(Message request, String account) {
-    byte[] name = account.getBytes(StandardCharsets.UTF_8);
-    request
-        .unknownTaggedFields()
-        .add(new RawTaggedField(TAG, Arrays.copyOf(name, Math.min(name.length, NAME_BYTES_MAX))));
+    byte[] name = ClientNames.account(account).getBytes(StandardCharsets.UTF_8);
+    request.unknownTaggedFields().add(new RawTaggedField(TAG, name));
   }
 
   public static Optional<String> in(Message request) {
     for (RawTaggedField field : request.unknownTaggedFields()) {
       if (field.tag() == TAG && field.size() <= NAME_BYTES_MAX) {
-        return Optional.of(new String(field.data(), StandardCharsets.UTF_8));
+        return Optional.of(ClientNames.account(new String(field.data(), StandardCharsets.UTF_8)));
       }
     }
     return Optional.empty();

@@ -2,6 +2,7 @@ package dev.ritsem.wire.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.limit.ClientNames;
 import java.util.Optional;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -27,10 +28,22 @@ class PayerTagTest {
 
   /** Otherwise the node that sends the request would pay. */
   @Test
-  void aUserWithALongNamePaysUnderItsBeginning() {
-    String account = "User:" + "x".repeat(5_000);
+  void aUserWithALongNamePaysUnderItsAccount() {
+    String user = "User:" + "😀".repeat(5_000);
 
-    assertThat(sentWith(account)).contains(account.substring(0, 4_096));
+    assertThat(sentWith(user)).contains(ClientNames.account(user));
+    assertThat(sentWith(ClientNames.account(user))).isEqualTo(sentWith(user));
+    assertThat(sentWith(user + "2")).isNotEqualTo(sentWith(user));
+  }
+
+  /** The budget keeps the name with each account, and does not charge for it. */
+  @Test
+  void anInventedPayerIsShort() {
+    ProduceRequestData request = new ProduceRequestData();
+    PayerTag.add(request, "");
+    request.unknownTaggedFields().replaceAll(tag -> new RawTaggedField(tag.tag(), new byte[4_000]));
+
+    assertThat(PayerTag.in(request).map(String::length).orElse(0)).isLessThanOrEqualTo(128);
   }
 
   private static Optional<String> sentWith(String account) {

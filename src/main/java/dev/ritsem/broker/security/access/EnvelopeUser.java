@@ -2,6 +2,7 @@ package dev.ritsem.broker.security.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.wire.transport.ClientNetwork;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -17,14 +18,18 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
   private static final KafkaPrincipalSerde PRINCIPALS =
       new DefaultKafkaPrincipalBuilder(null, null);
 
+  /** Without an authorizer, any client can invent one, and an HTTP consumer keeps it. */
+  private static final int PRINCIPAL_BYTES_MAX = 4_096;
+
   public static EnvelopeUser of(RequestAccess access) {
     return new EnvelopeUser(access.request().principal(), access.request().clientAddress());
   }
 
   /** The same as {@link RequestAccess#account}. */
   public String account() {
-    return (principal.equals(KafkaPrincipal.ANONYMOUS) ? ClientNetwork.of(address) : principal)
-        .toString();
+    Object user =
+        principal.equals(KafkaPrincipal.ANONYMOUS) ? ClientNetwork.of(address) : principal;
+    return ClientNames.account(user.toString());
   }
 
   /** Writes the user into a request. */
@@ -43,6 +48,12 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
   public static @Nullable EnvelopeUser in(EnvelopeRequestData request, RequestAccess sender) {
     if (request.requestPrincipal() != null) {
       sender.requireOnCluster(AclOperation.CLUSTER_ACTION);
+      if (request.requestPrincipal().length > PRINCIPAL_BYTES_MAX) {
+        throw new WireException(
+            ErrorCode.INVALID_REQUEST,
+            "A node passes on requests only for principals of up to %s bytes."
+                .formatted(PRINCIPAL_BYTES_MAX));
+      }
     }
     return namedIn(request);
   }

@@ -3,6 +3,7 @@ package dev.ritsem.broker.security.access;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.wire.transport.ClientNetwork;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -172,7 +173,7 @@ public record RequestAccess(
     KafkaPrincipal user = request.principal();
     return user.equals(KafkaPrincipal.ANONYMOUS)
         ? ClientNetwork.of(request.clientAddress()).toString()
-        : user.toString();
+        : ClientNames.account(user.toString());
   }
 
   private Collection<AclOperation> allowed(

@@ -22,8 +22,8 @@ import org.apache.kafka.common.resource.ResourceType;
  * The way to this node's {@link HttpConsumers}, which start with the first request. Thread-safe.
  */
 public final class LocalConsumers {
-  /** A forwarded request while it waits, with its user and without its texts. */
-  private static final long FORWARDED_BYTES = 4_000;
+  /** A forwarded request while it waits, with the longest principal and without its texts. */
+  private static final long FORWARDED_BYTES = 12_000;
 
   /** Longer than the requests that may wait at a consumer. */
   private static final Duration ANSWER_MAX = Duration.ofMinutes(2);
@@ -64,9 +64,7 @@ public final class LocalConsumers {
   public CompletionStage<Reply> answerForwarded(
       ConsumerCall call, RequestAccess user, CompletionStage<Boolean> delivered) {
     long characters =
-        Stream.of(call.group(), call.instance(), call.accepted(), user.account())
-            .mapToLong(String::length)
-            .sum();
+        Stream.of(call.group(), call.instance(), call.accepted()).mapToLong(String::length).sum();
     return CompletableFuture.completedFuture(FORWARDED_BYTES + Character.BYTES * characters)
         .thenCompose(
             bytes ->

@@ -67,7 +67,8 @@ public final class RegisteredSchemas implements TopicSchemas {
     }
     long now = clock.nanoTime();
     if (now - sinceNanos > FRESH_NANOS && known.replace(use, sinceNanos, now)) {
-      var unused = find(payloads, Set.of(schema), client, payer);
+      // The request does not wait for the refresh.
+      var unused = find(payloads, Set.of(schema), client.detached(), payer);
     }
     return "";
   }

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * and the value. Schemas come from a registry. Thread-safe.
  */
 public final class SchemaDecoder {
+  /** The most heap that a decoder {@linkplain #forReader for one reader} keeps for itself. */
+  public static final int READER_BYTES_MAX = ReaderPermissions.BYTES_MAX;
 
   private static final Duration WAIT = Duration.ofSeconds(3);
 

@@ -28,6 +28,7 @@ import dev.ritsem.wire.record.Origin;
 import dev.ritsem.wire.record.RecordError;
 import dev.ritsem.wire.record.ValidatedBatches;
 import dev.ritsem.wire.registryclient.RegistryReply;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -74,6 +75,28 @@ class RegisteredSchemasTest {
     leader.clock.advanceMs(3_000);
     assertThat(schemas.problem(rides, ride, ada, "ada")).isEmpty();
     assertThat(schemas.problem(rides, ride, ada, "ada")).as("without the registry, too").isEmpty();
+  }
+
+  @Test
+  void aRefreshInTheBackgroundDoesNotKeepTheProduceRequest() throws Exception {
+    RegisteredSchemas schemas = new RegisteredSchemas(leader.registry(), leader.clock, 1_000_000);
+    Payloads rides = new Payloads("rides", false, Subjects.TOPIC);
+    NamedSchema ride = new NamedSchema(7, null);
+    leader.reply = number -> "{\"7\":{\"problem\":\"\"}}";
+    schemas.find(rides, Set.of(ride), ada, "ada").toCompletableFuture().get(60, TimeUnit.SECONDS);
+    leader.clock.advanceMs(61_000);
+    List<CompletableFuture<ApiMessage>> held = new CopyOnWriteArrayList<>();
+    leader.held = held;
+    List<RequestAccess> bob =
+        new ArrayList<>(List.of(new RequestAccess(new SomeRequest("bob"), null)));
+    WeakReference<Object> request = new WeakReference<>(bob.get(0).request());
+
+    assertThat(schemas.problem(rides, ride, bob.remove(0), "bob")).isEmpty();
+    awaitAsserted(() -> assertThat(held).hasSize(1));
+    System.gc();
+
+    assertThat(request.get()).isNull();
+    assertThat(held.get(0)).isNotDone();
   }
 
   @Test

@@ -22,6 +22,7 @@ import dev.ritsem.broker.http.UserLimit;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.supervision.Supervised;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
+import dev.ritsem.wire.registryclient.SchemaDecoder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -171,11 +172,16 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
     getContext().watch(actor);
     KafkaPrincipal owner = create.user().request().principal();
     consumers.put(
-        key, new Entry(key, owner, account, consumer, actor, claim(account, CONSUMER_BYTES)));
+        key, new Entry(key, owner, account, consumer, actor, claim(account, bytesOf(consumer))));
     limit.add(account);
     timers.startSingleTimer(new Unused(key), IDLE);
     create.replyTo().tell(Reply.of(HttpReply.json(Map.of())));
     return this;
+  }
+
+  /** The charge of a consumer without topics. */
+  private static long bytesOf(HttpConsumer consumer) {
+    return CONSUMER_BYTES + (consumer.options().withSchemas() ? SchemaDecoder.READER_BYTES_MAX : 0);
   }
 
   private SharedBudget<String>.Claim claim(String account, long bytes) {
@@ -233,7 +239,7 @@ public final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command>
             || call.operation() == ConsumerOperation.ASSIGN;
     if (subscribes && !entry.memory().isLost()) {
       // A refused request leaves the earlier subscription in place.
-      long bytes = CONSUMER_BYTES + BYTES_PER_CHARACTER * call.body().length();
+      long bytes = bytesOf(entry.consumer()) + BYTES_PER_CHARACTER * call.body().length();
       entry.memory().add(Math.max(0, bytes - entry.memory().amount()));
     }
   }

@@ -51,12 +51,15 @@ public final class LocalConsumers {
    */
   public CompletionStage<Reply> answer(
       ConsumerCall call, RequestAccess user, CompletionStage<Boolean> delivered) {
+    // The consumer keeps its creator and the user of a pattern, and a call can wait for it after
+    // the connection has closed.
+    RequestAccess kept = user.detached();
     return CompletableFuture.completedFuture(call)
         .thenCompose(
             one ->
                 one.body().isEmpty()
-                    ? askLater(one, user, delivered)
-                    : charged(one, user, delivered))
+                    ? askLater(one, kept, delivered)
+                    : charged(one, kept, delivered))
         .exceptionally(Reply::of);
   }
 

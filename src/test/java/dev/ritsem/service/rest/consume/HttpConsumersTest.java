@@ -16,6 +16,9 @@ import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.client.internal.transport.NodeConnector;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.registryclient.RemoteRegistry;
+import dev.ritsem.wire.registryclient.SchemaDecoder;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +40,13 @@ class HttpConsumersTest {
                       null,
                       null,
                       owner -> new NodeConnector(null, null, null),
-                      null,
+                      owner ->
+                          SchemaDecoder.of(
+                              new RemoteRegistry(null, null),
+                              Duration.ZERO,
+                              1_000,
+                              memory,
+                              new ManualClock(0)),
                       null,
                       null,
                       null),
@@ -69,6 +78,21 @@ class HttpConsumersTest {
     assertThat(status(deletion)).isEqualTo(204);
     assertThat(memory.transients().used()).isEqualTo(ofAll / 100 * 99);
     assertThat(status(send(CREATE, "consumer0"))).isEqualTo(200);
+  }
+
+  @Test
+  void aConsumerWithSchemasIsChargedItsPermissions() {
+    assertThat(status(send(CREATE, "binary"))).isEqualTo(200);
+    long ofBinary = memory.transients().used();
+    TestProbe<Reply> client = kit.createTestProbe();
+    ConsumerCall call = new ConsumerCall(CREATE, "group", "avro", "", 0, "{\"format\":\"avro\"}");
+
+    consumers.tell(
+        new HttpConsumers.Create(
+            call, ConsumerBody.parse(call.body()).options(), user, client.getRef()));
+
+    assertThat(status(client)).isEqualTo(200);
+    assertThat(memory.transients().used()).isEqualTo(2 * ofBinary + SchemaDecoder.READER_BYTES_MAX);
   }
 
   @Test

@@ -8,10 +8,14 @@ import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.security.access.SomeRequest;
 import dev.ritsem.service.rest.consume.ConsumerCall.Reply;
 import dev.ritsem.testing.ManualClock;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that wait for a thread, and so never reach a consumer. */
 class LocalConsumersTest {
@@ -53,6 +57,24 @@ class LocalConsumersTest {
     assertThat(memory.used()).isGreaterThan(600_000);
     assertThat(consumers.answerForwarded(call, ada, new CompletableFuture<>()))
         .isCompletedWithValueMatching(reply -> reply.status() == 429);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCallDoesNotKeepTheRequestThatItCameWith(boolean isForwarded) {
+    ConsumerCall call = new ConsumerCall(ConsumerOperation.SUBSCRIBE, "group", "one", "", 0, "{}");
+    List<RequestAccess> ada =
+        new ArrayList<>(List.of(new RequestAccess(new SomeRequest("ada"), null)));
+    WeakReference<Object> request = new WeakReference<>(ada.get(0).request());
+    CompletionStage<Reply> waiting =
+        isForwarded
+            ? consumers.answerForwarded(call, ada.remove(0), new CompletableFuture<>())
+            : consumers.answer(call, ada.remove(0), new CompletableFuture<>());
+
+    System.gc();
+
+    assertThat(request.get()).isNull();
+    assertThat(waiting).isNotDone();
   }
 
   @Test

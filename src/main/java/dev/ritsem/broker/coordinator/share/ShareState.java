@@ -1,11 +1,10 @@
 package dev.ritsem.broker.coordinator.share;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * The stored state of a share partition. Immutable.
@@ -27,6 +26,12 @@ public record ShareState(
 
   /** The state of a share partition that no group has initialized. */
   public static final ShareState NONE = new ShareState(0, 0, NO_OFFSET, NO_COUNT, List.of());
+
+  /** The delivery count of a record never falls. */
+  private static final Comparator<StateBatch> LATEST_FIRST =
+      Comparator.comparingInt(StateBatch::deliveryCount)
+          .thenComparing(StateBatch::state)
+          .reversed();
 
   public ShareState {
     batches = List.copyOf(batches);
@@ -53,54 +58,35 @@ public record ShareState(
     return kept;
   }
 
-  /** Takes linear time, because each change only meets the batches that it overlaps. */
+  /** Passes over the offsets once, so it takes n log n steps however the batches overlap. */
   private static List<StateBatch> merge(List<StateBatch> before, List<StateBatch> changes) {
+    List<StateBatch> all = new ArrayList<>(before);
+    all.addAll(changes);
+    all.sort(Comparator.comparingLong(StateBatch::firstOffset));
     List<StateBatch> merged = new ArrayList<>();
-    Deque<StateBatch> ahead = new ArrayDeque<>(before);
-    for (StateBatch change :
-        changes.stream().sorted(Comparator.comparingLong(StateBatch::firstOffset)).toList()) {
-      while (!ahead.isEmpty() && ahead.element().lastOffset() < change.firstOffset()) {
-        add(merged, ahead.remove());
-      }
-      List<StateBatch> overlapped = new ArrayList<>();
-      while (!ahead.isEmpty() && ahead.element().firstOffset() <= change.lastOffset()) {
-        overlapped.add(ahead.remove());
-      }
-      List<StateBatch> changed = overlay(overlapped, change);
-      Collections.reverse(changed);
-      changed.forEach(ahead::addFirst);
+    Queue<StateBatch> begun = new PriorityQueue<>(LATEST_FIRST);
+    long next = 0;
+    for (StateBatch batch : all) {
+      addLatest(merged, begun, next, batch.firstOffset() - 1);
+      begun.add(batch);
+      next = batch.firstOffset();
     }
-    ahead.forEach(batch -> add(merged, batch));
+    addLatest(merged, begun, next, Long.MAX_VALUE);
     return merged;
   }
 
-  /** Puts one change over the batches that it overlaps. */
-  private static List<StateBatch> overlay(List<StateBatch> before, StateBatch change) {
-    List<StateBatch> result = new ArrayList<>(before.size() + 2);
-    long next = change.firstOffset();
-    for (StateBatch old : before) {
-      if (old.firstOffset() < next) {
-        add(result, old.within(old.firstOffset(), next - 1));
-      } else {
-        next = addUpTo(result, change, next, old.firstOffset() - 1);
+  /** Adds the latest state of each offset in a range in which no further batch begins. */
+  private static void addLatest(
+      List<StateBatch> merged, Queue<StateBatch> begun, long first, long last) {
+    long next = first;
+    while (!begun.isEmpty()) {
+      StateBatch latest = begun.element();
+      add(merged, latest.within(next, Math.min(latest.lastOffset(), last)));
+      if (latest.lastOffset() >= last) {
+        return;
       }
-      long end = Math.min(old.lastOffset(), change.lastOffset());
-      add(result, (old.isReplacedBy(change) ? change : old).within(next, end));
-      next = end + 1;
-      if (old.lastOffset() > end) {
-        add(result, old.within(end + 1, old.lastOffset()));
-      }
+      next = Math.max(next, begun.remove().lastOffset() + 1);
     }
-    addUpTo(result, change, next, change.lastOffset());
-    return result;
-  }
-
-  private static long addUpTo(List<StateBatch> result, StateBatch change, long from, long last) {
-    if (from > last) {
-      return from;
-    }
-    add(result, change.within(from, last));
-    return last + 1;
   }
 
   private static void add(List<StateBatch> result, StateBatch next) {

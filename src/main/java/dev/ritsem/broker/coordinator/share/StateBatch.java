@@ -7,12 +7,6 @@ package dev.ritsem.broker.coordinator.share;
  */
 public record StateBatch(
     long firstOffset, long lastOffset, DeliveryState state, short deliveryCount) {
-  /** Whether the other state is later: the count of a record never falls. */
-  boolean isReplacedBy(StateBatch other) {
-    return other.deliveryCount > deliveryCount
-        || (other.deliveryCount == deliveryCount && other.state.compareTo(state) >= 0);
-  }
-
   boolean continuesWith(StateBatch next) {
     return lastOffset + 1 == next.firstOffset
         && state == next.state

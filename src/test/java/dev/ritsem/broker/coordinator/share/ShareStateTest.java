@@ -8,6 +8,7 @@ import dev.ritsem.broker.coordinator.share.ShareStateEvent.ShareUpdate;
 import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -40,6 +41,29 @@ class ShareStateTest {
     ShareState twice = ShareState.NONE.after(1, 0, 0, changes).after(1, 0, 0, changes);
 
     assertThat(twice.batches()).hasSameSizeAs(changes);
+  }
+
+  @Test
+  void overlappingChangesDoNotEachCopyTheBatchesThatTheyCover() throws Exception {
+    List<StateBatch> many = LongStream.range(0, 3_000).mapToObj(i -> done(2 * i)).toList();
+    ShareState before = new ShareState(0, 0, 0, 0, many);
+    StateBatch wide = new StateBatch(0, 5_999, DeliveryState.AVAILABLE, (short) 1);
+    List<StateBatch> changes = Collections.nCopies(3_000, wide);
+
+    long allocated = Allocations.bytesOf(() -> before.after(0, 0, 0, changes));
+
+    assertThat(allocated).isLessThan(10_000_000);
+    assertThat(before.after(0, 0, 0, changes).batches()).hasSize(6_000);
+  }
+
+  @Test
+  void batchesMayEndAtTheLargestOffset() {
+    StateBatch all = new StateBatch(0, Long.MAX_VALUE, DeliveryState.AVAILABLE, (short) 1);
+
+    ShareState state = ShareState.NONE.after(0, 0, 0, List.of(all, all, done(Long.MAX_VALUE)));
+
+    assertThat(state.batches())
+        .containsExactly(all.within(0, Long.MAX_VALUE - 1), done(Long.MAX_VALUE));
   }
 
   @Test
@@ -100,7 +124,7 @@ class ShareStateTest {
     for (int write = 0; write < 20; write++) {
       long start = random.nextInt(5) == 0 ? random.nextInt(OFFSETS) : ShareState.NO_OFFSET;
       List<StateBatch> changes = new ArrayList<>();
-      for (int i = random.nextInt(3); i > 0; i--) {
+      for (int i = random.nextInt(6); i > 0; i--) {
         long first = random.nextInt(OFFSETS);
         DeliveryState to =
             List.of(DeliveryState.AVAILABLE, DeliveryState.ACKNOWLEDGED, DeliveryState.ARCHIVED)

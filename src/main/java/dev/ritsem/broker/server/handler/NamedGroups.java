@@ -85,7 +85,7 @@ public final class NamedGroups {
       Function<List<T>, ? extends ApiMessage> response,
       BiFunction<String, Refusal, T> refused,
       Consumer<Part<T>> ask) {
-    WaitingParts<T> waiting = new WaitingParts<>(ids.size(), reply, version, refused);
+    WaitingParts<String, T> waiting = new WaitingParts<>(ids.size(), reply, version, refused);
     Function<List<T>, ApiMessage> releasing =
         parts -> {
           waiting.release();

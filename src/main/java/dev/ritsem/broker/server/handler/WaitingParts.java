@@ -14,9 +14,10 @@ import org.apache.kafka.common.protocol.Message;
  * replaced while they wait for the others. The last part does not wait and may have any size, so a
  * client that asks again for the refused ones gets all in the end. Thread-safe.
  *
+ * @param <K> what a part is about
  * @param <T> a part; each is either refused or kept, once
  */
-final class WaitingParts<T extends Message> {
+public final class WaitingParts<K, T extends Message> {
   private static final long BYTES_MAX = OperationLimit.WAITING_PARTS.bytes();
   private static final Refusal NO_ROOM =
       new Refusal(
@@ -26,9 +27,9 @@ final class WaitingParts<T extends Message> {
   private final AtomicLong freeBytes = new AtomicLong(BYTES_MAX);
   private final Reply reply;
   private final short version;
-  private final BiFunction<String, Refusal, T> refused;
+  private final BiFunction<K, Refusal, T> refused;
 
-  WaitingParts(int count, Reply reply, short version, BiFunction<String, Refusal, T> refused) {
+  public WaitingParts(int count, Reply reply, short version, BiFunction<K, Refusal, T> refused) {
     this.unfinished = new AtomicInteger(count);
     this.reply = reply;
     this.version = version;
@@ -36,13 +37,13 @@ final class WaitingParts<T extends Message> {
   }
 
   /** A part with an error, which holds no state. */
-  T refuse(String id, Refusal refusal) {
+  public T refuse(K id, Refusal refusal) {
     unfinished.decrementAndGet();
     return refused.apply(id, refusal);
   }
 
   /** Returns the part, or one with an error if it has to wait and does not fit. */
-  T keep(String id, T part) {
+  public T keep(K id, T part) {
     if (unfinished.decrementAndGet() == 0) {
       return part;
     }
@@ -55,7 +56,7 @@ final class WaitingParts<T extends Message> {
   }
 
   /** Takes the charge back when all parts are there: the response is charged by itself. */
-  void release() {
+  public void release() {
     reply.hold(freeBytes.getAndSet(BYTES_MAX) - BYTES_MAX);
   }
 }

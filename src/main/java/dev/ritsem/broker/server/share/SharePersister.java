@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharePersister {
   /** Of the group IDs in an account's unanswered requests. Each is copied several times. */
-  private static final long PENDING_CHARACTERS_MAX = 2 << 20;
+  public static final long PENDING_CHARACTERS_MAX = 2 << 20;
 
   /** A connection takes 1,000 calls. Beyond these, it is left to accounts that have few. */
   private static final int SHARED_CALLS_MAX = 750;

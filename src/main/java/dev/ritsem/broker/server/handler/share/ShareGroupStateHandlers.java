@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.share;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.Coordinators;
 import dev.ritsem.broker.coordinator.ResponseCallback;
@@ -24,14 +25,19 @@ import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.Refusal;
 import dev.ritsem.broker.server.handler.ResponseParts;
+import dev.ritsem.broker.server.handler.WaitingParts;
+import dev.ritsem.broker.server.share.SharePersister;
 import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.routing.PayerTag;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
@@ -59,6 +65,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public final class ShareGroupStateHandlers {
   private static final Refusal NEGATIVE_PARTITION =
       new Refusal(ErrorCode.INVALID_REQUEST, "The partition index is negative.");
+
+  /** Retriable, because Kafka's brokers combine whatever calls wait into one request. */
+  private static final Refusal ASK_AGAIN = new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, null);
+
+  /** What a coordinator key has besides the group ID: the topic ID and the partition. */
+  private static final int KEY_SUFFIX_CHARACTERS = 32;
+
+  /** The objects of a call that waits for its coordinator, without the copy of the group ID. */
+  private static final long CALL_BYTES = 600;
 
   private final Coordinators<ShareStateRequest, ShareStateMachine> states;
 
@@ -99,27 +114,56 @@ public final class ShareGroupStateHandlers {
     return (request, context, reply) -> {
       Calls calls = new Calls(request.groupId(), context);
       var response = new ReadShareGroupStateResponseData();
-      for (var topic : calls.complete(request.topics(), topic -> topic.partitions())) {
+      var topics = calls.complete(request.topics(), topic -> topic.partitions());
+      var waiting =
+          new WaitingParts<>(
+              topics.stream().mapToInt(topic -> topic.partitions().size()).sum(),
+              reply,
+              context.version(),
+              ShareGroupStateHandlers::refuse);
+      Set<SharePartitionKey> seen = new HashSet<>();
+      for (var topic : topics) {
         var results = new ReadStateResult().setTopicId(topic.topicId());
         response.results().add(results);
         for (var partition : topic.partitions()) {
           var result = new ReadShareGroupStateResponseData.PartitionResult();
           results.partitions().add(result.setPartition(partition.partition()));
+          // Each repetition would copy the state.
+          if (!seen.add(calls.key(topic.topicId(), partition.partition()))) {
+            waiting.refuse(result, ASK_AGAIN);
+            continue;
+          }
           calls.add(
               topic.topicId(),
               partition.partition(),
               (key, to) -> new ReadShareState(key, partition.leaderEpoch(), to),
-              (ShareState state) ->
-                  result
-                      .setStateEpoch(state.stateEpoch())
-                      .setStartOffset(state.startOffset())
-                      .setStateBatches(
-                          state.batches().stream().map(ShareGroupStateHandlers::batch).toList()),
-              error -> result.setErrorCode(error.code()).setErrorMessage(error.message()));
+              (ShareState state) -> waiting.keep(result, fill(result, state)),
+              error -> waiting.refuse(result, error));
         }
       }
-      calls.send(response, reply);
+      calls.send(
+          () -> {
+            waiting.release();
+            return response;
+          },
+          reply);
     };
+  }
+
+  private static ReadShareGroupStateResponseData.PartitionResult fill(
+      ReadShareGroupStateResponseData.PartitionResult result, ShareState state) {
+    return result
+        .setStateEpoch(state.stateEpoch())
+        .setStartOffset(state.startOffset())
+        .setStateBatches(state.batches().stream().map(ShareGroupStateHandlers::batch).toList());
+  }
+
+  private static ReadShareGroupStateResponseData.PartitionResult refuse(
+      ReadShareGroupStateResponseData.PartitionResult result, Refusal error) {
+    return result
+        .setStateBatches(List.of())
+        .setErrorCode(error.code())
+        .setErrorMessage(error.message());
   }
 
   /**
@@ -242,7 +286,10 @@ public final class ShareGroupStateHandlers {
         batch.deliveryCount());
   }
 
-  /** The partitions of one request, which the coordinators are asked for together. */
+  /**
+   * The partitions of one request, which the coordinators are asked for together. The key of each
+   * copies the group ID, so they are charged and limited.
+   */
   private final class Calls {
     private final String groupId;
     private final List<ObjIntConsumer<ResponseParts<ErrorCode>>> calls = new ArrayList<>();
@@ -260,6 +307,10 @@ public final class ShareGroupStateHandlers {
       return groupId.isEmpty() || topics.stream().map(partitions).anyMatch(List::isEmpty)
           ? List.of()
           : topics;
+    }
+
+    SharePartitionKey key(Uuid topicId, int partition) {
+      return new SharePartitionKey(groupId, WireIds.topicId(topicId), partition);
     }
 
     /** Adds a partition whose coordinator responds with an error code only. */
@@ -290,7 +341,12 @@ public final class ShareGroupStateHandlers {
         refused.accept(NEGATIVE_PARTITION);
         return;
       }
-      SharePartitionKey key = new SharePartitionKey(groupId, WireIds.topicId(topicId), partition);
+      long characters = (calls.size() + 1L) * (groupId.length() + KEY_SUFFIX_CHARACTERS);
+      if (characters > SharePersister.PENDING_CHARACTERS_MAX) {
+        refused.accept(ASK_AGAIN);
+        return;
+      }
+      SharePartitionKey key = key(topicId, partition);
       calls.add(
           (parts, place) ->
               states.tell(
@@ -310,7 +366,12 @@ public final class ShareGroupStateHandlers {
 
     /** Asks the coordinators; the response is complete when all have answered. */
     void send(ApiMessage response, Reply reply) {
-      ResponseParts<ErrorCode> parts = ResponseParts.of(calls.size(), all -> response, reply);
+      send(() -> response, reply);
+    }
+
+    void send(Supplier<ApiMessage> response, Reply reply) {
+      reply.hold(calls.size() * (CALL_BYTES + HeapSize.of(groupId)));
+      ResponseParts<ErrorCode> parts = ResponseParts.of(calls.size(), all -> response.get(), reply);
       for (int place = 0; place < calls.size(); place++) {
         calls.get(place).accept(parts, place);
       }

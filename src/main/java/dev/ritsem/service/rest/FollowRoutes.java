@@ -110,6 +110,7 @@ final class FollowRoutes {
                             stream,
                             new TopicFollower.Topic(
                                 topic.name(),
+                                topic.id(),
                                 filter,
                                 schemas.apply(call.access()),
                                 call.parameter("cloudevents").isPresent(),

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Tells readers that are at the end of their partitions when records follow. However many readers
@@ -29,7 +30,8 @@ final class NewRecords {
   /** Whether the ends are being read, or will be soon. */
   private final AtomicBoolean isPolling = new AtomicBoolean();
 
-  private record Waiting(Map<TopicPartition, Long> positions, CompletableFuture<?> left) {}
+  private record Waiting(
+      Uuid topicId, Map<TopicPartition, Long> positions, CompletableFuture<?> left) {}
 
   NewRecords(TopicReader reader, ActorSystem<?> system) {
     this.reader = reader;
@@ -37,14 +39,16 @@ final class NewRecords {
   }
 
   /**
-   * Waits for records at or behind these offsets, and returns the partitions that have some.
+   * Waits for records at or behind these offsets, and returns the partitions that have some. Also
+   * returns those that end before their offset, or whose topic was deleted, so that the reader
+   * finds out.
    *
    * @param left ends the wait
    */
   CompletionStage<Set<TopicPartition>> await(
-      Map<TopicPartition, Long> positions, CompletableFuture<?> left) {
+      Uuid topicId, Map<TopicPartition, Long> positions, CompletableFuture<?> left) {
     CompletableFuture<Set<TopicPartition>> longer = new CompletableFuture<>();
-    waiting.put(longer, new Waiting(Map.copyOf(positions), left));
+    waiting.put(longer, new Waiting(topicId, Map.copyOf(positions), left));
     poll();
     return longer;
   }
@@ -77,8 +81,8 @@ final class NewRecords {
           one.positions()
               .forEach(
                   (partition, position) -> {
-                    // The reader has to learn that a topic was deleted.
-                    if (ends.getOrDefault(partition, 0L) > position || !reader.exists(partition)) {
+                    if (!ends.getOrDefault(partition, position).equals(position)
+                        || !one.topicId().equals(reader.topicId(partition.topic()))) {
                       longer.add(partition);
                     }
                   });

@@ -42,7 +42,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongToIntFunction;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * The records of a topic for one client as they come, as server-sent events. Each event has the
@@ -81,6 +83,9 @@ final class TopicFollower {
 
   private long steps;
 
+  /** Whether the client has been sent the start position, because the topic was deleted. */
+  private boolean isRewound;
+
   /** The pause before the next step, for a quota or a missing leader. */
   private Duration pause = Duration.ZERO;
 
@@ -98,7 +103,8 @@ final class TopicFollower {
    * @param events whether the client wants only CloudEvents, and in their form
    * @param max the stream ends after so many records
    */
-  record Topic(String name, RecordFilter filter, SchemaDecoder schemas, boolean events, long max) {}
+  record Topic(
+      String name, Uuid id, RecordFilter filter, SchemaDecoder schemas, boolean events, long max) {}
 
   /**
    * Who gets it.
@@ -183,9 +189,12 @@ final class TopicFollower {
       return CompletableFuture.failedFuture(
           new HttpException(FORBIDDEN, "You are no longer authorized to read this topic"));
     }
+    if (isDeleted()) {
+      return rewindThenFail();
+    }
     if (open.isEmpty()) {
       return newRecords
-          .await(positions(), left)
+          .await(topic.id(), positions(), left)
           .thenApply(
               longer -> {
                 open.addAll(longer);
@@ -199,6 +208,22 @@ final class TopicFollower {
         .exceptionallyCompose(this::pauseIfRetriable);
   }
 
+  /** Also if another topic has its name by now. */
+  private boolean isDeleted() {
+    return !topic.id().equals(reader.topicId(topic.name()));
+  }
+
+  /** A client that reconnects must not skip records of a new topic with the same name. */
+  private CompletionStage<byte[]> rewindThenFail() {
+    if (isRewound) {
+      return CompletableFuture.failedFuture(
+          new UnknownTopicOrPartitionException("Topic %s was deleted".formatted(topic.name())));
+    }
+    isRewound = true;
+    List.copyOf(position.offsets().keySet()).forEach(partition -> position.advance(partition, 0));
+    return CompletableFuture.completedFuture(positionOnly());
+  }
+
   private CompletionStage<byte[]> readEvents(
       TopicPartition partition, long offset, PeakMemory memory) {
     if (left.isDone()) {
@@ -209,12 +234,16 @@ final class TopicFollower {
         .read(partition, offset, STEP_BYTES, memory, client.turns())
         .thenComposeAsync(
             read ->
-                decode(partition, read).thenApply(found -> events(partition, offset, read, found)),
+                isDeleted()
+                    ? CompletableFuture.completedFuture(NONE)
+                    : decode(partition, read)
+                        .thenApply(found -> events(partition, offset, read, found)),
             client.turns());
   }
 
   private CompletionStage<byte[]> pauseIfRetriable(Throwable failure) {
-    if (!Retries.isRetriable(CompletionCause.of(failure))
+    if (!isDeleted()
+        && !Retries.isRetriable(CompletionCause.of(failure))
         && !(CompletionCause.of(failure) instanceof UnknownTopicIdException)) {
       return CompletableFuture.failedFuture(failure);
     }

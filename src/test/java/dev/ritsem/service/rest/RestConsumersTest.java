@@ -43,6 +43,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Consumers over HTTP, whose requests come to all nodes in turn, as from a load balancer. */
 @Tag("pre-merge")
@@ -192,6 +194,91 @@ class RestConsumersTest {
                 .statusCode())
         .isEqualTo(406);
     rest.delete(next(), reader);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"assignments, 2", "assignments, 5", "subscription, 2", "subscription, 5"})
+  void aRecreatedTopicIsReadFromItsStart(String mode, int count) throws Exception {
+    String topic = "single-" + mode + count;
+    rest.cluster().createTopic(topic, 1, 3, Map.of());
+    write(topic, 0, 3);
+    String reader = create(topic, "r", "");
+    post(
+        reader + "/" + mode,
+        mode.equals("assignments") ? firstPartition(topic) : "{\"topics\":[\"" + topic + "\"]}");
+    assertThat(read(reader, 3)).isEqualTo(values(0, 3));
+
+    recreate(topic, 1);
+    write(topic, 10, 10 + count);
+
+    assertThat(read(reader, 1)).isEqualTo(values(10, 10 + count));
+    rest.delete(next(), reader);
+  }
+
+  @Test
+  void positionsInADeletedTopicAreNotCommittedForItsSuccessor() throws Exception {
+    String topic = "single-closed";
+    rest.cluster().createTopic(topic, 1, 3, Map.of());
+    write(topic, 0, 3);
+    String first = create(topic, "r", "");
+    post(first + "/assignments", firstPartition(topic));
+    assertThat(read(first, 3)).hasSize(3);
+
+    recreate(topic, 1);
+    write(topic, 10, 15);
+    rest.delete(next(), first);
+
+    String second = create(topic, "s", "");
+    post(second + "/assignments", firstPartition(topic));
+    assertThat(read(second, 1)).isEqualTo(values(10, 15));
+    rest.delete(next(), second);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"earliest, 0", "latest, 3"})
+  void aPositionBeyondTheLogEndIsReset(String reset, int first) throws Exception {
+    String topic = "single-" + reset;
+    rest.cluster().createTopic(topic, 1, 3, Map.of());
+    write(topic, 0, 3);
+    post(
+        "/consumers/" + topic,
+        "{\"name\":\"r\",\"format\":\"json\",\"auto.offset.reset\":\"" + reset + "\"}");
+    String reader = "/consumers/" + topic + "/instances/r";
+    post(reader + "/assignments", firstPartition(topic));
+    String beyond = "{\"offsets\":[{\"topic\":\"" + topic + "\",\"partition\":0,\"offset\":4}]}";
+    assertThat(post(reader + "/positions", beyond).statusCode()).isEqualTo(204);
+
+    assertThat(get(reader + "/records?timeout=0").body()).isEqualTo("[]");
+    write(topic, 3, 5);
+
+    assertThat(read(reader, 1)).isEqualTo(values(first, 5));
+    rest.delete(next(), reader);
+  }
+
+  @Test
+  void anEventStreamOfADeletedTopicEndsWithTheStartPosition() throws Exception {
+    String topic = "single-followed";
+    rest.cluster().createTopic(topic, 2, 3, Map.of());
+    try (RestCluster.Events events =
+        RestCluster.events(rest.request(0, "/topics/" + topic + "/records"))) {
+      write(topic, 0, 1);
+      assertThat(events.next().path("value").asInt()).isZero();
+
+      recreate(topic, 1);
+      write(topic, 10, 12);
+
+      assertThat(events.next().path("error").asText()).contains("was deleted");
+      assertThat(events.id()).isEqualTo("0:0,1:0");
+    }
+  }
+
+  private static String firstPartition(String topic) {
+    return "{\"partitions\":[{\"topic\":\"" + topic + "\",\"partition\":0}]}";
+  }
+
+  private static void recreate(String topic, int partitions) {
+    rest.cluster().admin().deleteTopic(topic).toCompletableFuture().join();
+    rest.cluster().createTopic(topic, partitions, 3, Map.of());
   }
 
   @Test
@@ -468,7 +555,7 @@ class RestConsumersTest {
       throws IOException, InterruptedException {
     List<String> records = new ArrayList<>();
     int partitions =
-        Set.of("log", "left", "quiet", "dropped").contains(topic)
+        Set.of("log", "left", "quiet", "dropped").contains(topic) || topic.startsWith("single-")
             ? 1
             : topic.equals("jobs") ? 4 : 3;
     for (int i = from; i < to; i++) {

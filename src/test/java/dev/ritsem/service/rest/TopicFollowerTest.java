@@ -234,7 +234,13 @@ class TopicFollowerTest {
             MemoryBudget.unlimited(),
             new ManualClock(0));
     return new TopicFollower(
-        new TopicFollower.Topic(TOPIC, RecordFilter.parse("needle"), schemas, cloudEvents, copies),
+        new TopicFollower.Topic(
+            TOPIC,
+            Objects.requireNonNull(reader.topicId(TOPIC)),
+            RecordFilter.parse("needle"),
+            schemas,
+            cloudEvents,
+            copies),
         new TopicFollower.Client("ada", () -> true, bytes -> 0, turns),
         reader,
         new NewRecords(reader, kit.system()),

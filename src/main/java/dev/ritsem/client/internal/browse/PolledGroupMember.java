@@ -21,6 +21,7 @@ import dev.ritsem.wire.transport.BrokerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.StaleMemberEpochException;
@@ -63,6 +65,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
    * @param connector sends all requests, and so decides whose permissions apply
    * @param fromStart whether partitions without a committed offset are read from their start
    * @param autoCommit whether delivered records are committed before a partition is given up
+   * @param topicIds gives the current ID of the topic that the caller reads by this name, or null
    * @param onHeapBytes is told, often, how much heap the topics and partitions take; must not block
    */
   public record Options(
@@ -70,6 +73,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
       String group,
       boolean fromStart,
       boolean autoCommit,
+      Function<String, @Nullable Uuid> topicIds,
       LongConsumer onHeapBytes) {
     private ClientConfig config() {
       return ClientConfig.of(ConsumerKeys.ALL, Map.of())
@@ -108,6 +112,15 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   /** The starts of partitions without a committed offset, until the first read. */
   private final Map<TopicPartition, Long> resetTo = new HashMap<>();
+
+  /** The positions of a failed predecessor, at which the partitions start. */
+  private final Map<TopicPartition, Long> inherited = new HashMap<>();
+
+  /** The ID of the topic to which all these offsets of a partition belong. */
+  private final Map<TopicPartition, Uuid> topicIds = new HashMap<>();
+
+  /** The partitions of the current read, unless they were given up since it began. */
+  private final Set<TopicPartition> reading = new HashSet<>();
 
   private final List<Waiter> waiters = new ArrayList<>();
 
@@ -156,15 +169,13 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
     if (!hasStopped) {
       return this;
     }
-    if (!(mode instanceof GroupSubscriptionMode.Partitions chosen)) {
-      return new PolledGroupMember(options, mode, materializer).run();
+    PolledGroupMember successor = new PolledGroupMember(options, mode, materializer);
+    if (mode instanceof GroupSubscriptionMode.Partitions) {
+      successor.inherited.putAll(inherited);
+      successor.inherited.putAll(positions);
+      successor.delivered.putAll(delivered);
+      successor.topicIds.putAll(topicIds);
     }
-    Map<TopicPartition, Optional<Position>> starts = new HashMap<>(chosen.starts());
-    positions.forEach(
-        (partition, next) -> starts.put(partition, Optional.of(new Position.Known(next))));
-    PolledGroupMember successor =
-        new PolledGroupMember(options, new GroupSubscriptionMode.Partitions(starts), materializer);
-    successor.delivered.putAll(delivered);
     return successor.run();
   }
 
@@ -183,13 +194,13 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   /** The positions in all assigned partitions. If some cannot be found soon, they are missing. */
   public CompletionStage<Map<TopicPartition, Long>> positions() {
-    return when(GroupConsumerCore::isResolved, WAIT_MAX, core -> new LinkedHashMap<>(positions));
+    return when(this::isResolved, WAIT_MAX, core -> new LinkedHashMap<>(positions));
   }
 
   /** The positions that are known now, the partition that has waited longest first. */
   public CompletionStage<Map<TopicPartition, Long>> readable() {
     return when(
-        core -> core.isResolved() || !positions.isEmpty(), READ_WAIT_MAX, core -> beginRead());
+        core -> isResolved(core) || !positions.isEmpty(), READ_WAIT_MAX, core -> beginRead());
   }
 
   /** Like {@link #readable}, but does not wait for a first position. */
@@ -203,6 +214,8 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
         (partition, start) ->
             delivered.put(partition, Math.min(start, positions.getOrDefault(partition, start))));
     resetTo.clear();
+    reading.clear();
+    reading.addAll(positions.keySet());
     return new LinkedHashMap<>(positions);
   }
 
@@ -218,8 +231,9 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
     return ask(
         core -> {
           offered.clear();
-          if (!to.keySet().stream()
-              .allMatch(one -> Objects.equals(positions.get(one), from.get(one)))) {
+          if (!reading.containsAll(to.keySet())
+              || !to.keySet().stream()
+                  .allMatch(one -> Objects.equals(positions.get(one), from.get(one)))) {
             return false;
           }
           offered.putAll(to);
@@ -248,7 +262,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
     Predicate<GroupConsumerCore> areAssigned =
         core -> positions.keySet().containsAll(offsets.keySet());
     return when(
-        areAssigned.or(GroupConsumerCore::isResolved),
+        areAssigned.or(this::isResolved),
         WAIT_MAX,
         core -> {
           if (!areAssigned.test(core)) {
@@ -348,7 +362,12 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
   }
 
   private <T> CompletionStage<T> ask(Function<GroupConsumerCore, T> question) {
-    return calls().ask((core, answer) -> answer.complete(question.apply(core)));
+    return calls()
+        .ask(
+            (core, answer) -> {
+              forgetRecreatedTopics();
+              answer.complete(question.apply(core));
+            });
   }
 
   /** Asks as soon as a condition is met, or after a time limit. */
@@ -378,18 +397,21 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
       stop(core.failure());
       return;
     }
-    core.takeLost().forEach(this::forget);
+    forgetRecreatedTopics();
+    core.takeLost().forEach(lost -> forget(lost.partition()));
     release(core, core.takeReleasing());
     List<AssignedPartition> added = core.takeNew(nowMs());
     if (!added.isEmpty()) {
       // Too many end the stage, whose every poll would take long.
       EqualHashes hashes = new EqualHashes();
       core.assignments().forEach(assigned -> hashes.add(assigned.partition()));
-      calls().tell(same -> added.forEach(partition -> same.start(partition, Optional.empty())));
+      calls()
+          .tell(
+              same -> added.forEach(partition -> same.start(partition, inheritedStart(partition))));
     }
     core.fetch()
         .positions()
-        .forEach((partition, start) -> begin(core.assignment(partition), start));
+        .forEach((partition, start) -> begin(core, core.assignment(partition), start));
     waiters.removeIf(
         waiter ->
             waiter.met().isDone()
@@ -404,16 +426,49 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
             .sum();
   }
 
-  private void begin(AssignedPartition assignment, long start) {
+  private Optional<Position> inheritedStart(AssignedPartition assignment) {
+    if (!assignment.topicId().equals(topicIds.get(assignment.partition()))) {
+      forget(assignment.partition());
+    }
+    return Optional.ofNullable(inherited.get(assignment.partition())).map(Position.Known::new);
+  }
+
+  private void begin(GroupConsumerCore core, AssignedPartition assignment, long start) {
     TopicPartition partition = assignment.partition();
-    boolean wasGiven =
-        mode instanceof GroupSubscriptionMode.Partitions chosen
-            && chosen.starts().getOrDefault(partition, Optional.empty()).isPresent();
-    if (positions.putIfAbsent(partition, start) == null
-        && !wasGiven
-        && !assignment.hasCommittedOffset()) {
+    if (positions.containsKey(partition)) {
+      return;
+    }
+    if (isRecreated(partition, assignment.topicId())) {
+      // The core fetches nothing, so no error tells it. With the new ID, it assigns the partition
+      // again.
+      core.fetch().metadata().markStale();
+      return;
+    }
+    positions.put(partition, start);
+    topicIds.put(partition, assignment.topicId());
+    if (inherited.remove(partition) == null && !assignment.hasCommittedOffset()) {
       resetTo.put(partition, start);
     }
+  }
+
+  private boolean isRecreated(TopicPartition partition, Uuid topicId) {
+    Uuid current = options.topicIds().apply(partition.topic());
+    return current != null && !current.equals(topicId);
+  }
+
+  private boolean isResolved(GroupConsumerCore core) {
+    return core.isResolved()
+        && core.assignments().stream()
+            .noneMatch(one -> isRecreated(one.partition(), one.topicId()));
+  }
+
+  /** Reads and commits go by name, so the offsets of a deleted topic would apply to the new one. */
+  private void forgetRecreatedTopics() {
+    topicIds.entrySet().stream()
+        .filter(one -> isRecreated(one.getKey(), one.getValue()))
+        .map(Map.Entry::getKey)
+        .toList()
+        .forEach(this::forget);
   }
 
   /**
@@ -425,7 +480,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
       return;
     }
     Map<TopicPartition, Long> last = new HashMap<>(options.autoCommit() ? delivered : Map.of());
-    revoked.forEach(this::forget);
+    revoked.forEach(one -> forget(one.partition()));
     last.keySet().removeAll(positions.keySet());
     Callbacks.onComplete(
         core.memberOf(revoked, NO_EPOCH, nowMs())
@@ -434,11 +489,14 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
         (done, failure) -> calls().tell(same -> revoked.forEach(same::released)));
   }
 
-  private void forget(AssignedPartition assignment) {
-    positions.remove(assignment.partition());
-    offered.remove(assignment.partition());
-    delivered.remove(assignment.partition());
-    resetTo.remove(assignment.partition());
+  private void forget(TopicPartition partition) {
+    positions.remove(partition);
+    offered.remove(partition);
+    delivered.remove(partition);
+    resetTo.remove(partition);
+    inherited.remove(partition);
+    topicIds.remove(partition);
+    reading.remove(partition);
   }
 
   @Override

@@ -22,10 +22,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads committed records from the leaders. Thread-safe; does not block. */
 public final class TopicReader {
@@ -82,8 +84,8 @@ public final class TopicReader {
   }
 
   /**
-   * Reads some records; none at the end of the partition. Where the first ones were deleted, it
-   * goes on with those that are left.
+   * Reads some records; none at the end of the partition. If the leader finds the offset out of
+   * range, the result has no records and continues at the log start.
    *
    * @param bytesMax ends with the record that reaches this size
    * @param memory of the user, in whose turn the leader reads
@@ -147,8 +149,10 @@ public final class TopicReader {
     return topic;
   }
 
-  public boolean exists(TopicPartition partition) {
-    return metadata.topic(partition.topic()) != null;
+  /** The ID of the topic that has this name now; null if there is none. */
+  public @Nullable Uuid topicId(String name) {
+    TopicLeaders topic = metadata.topic(name);
+    return topic == null ? null : topic.id();
   }
 
   /**

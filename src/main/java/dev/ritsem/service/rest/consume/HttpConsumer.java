@@ -41,7 +41,7 @@ public final class HttpConsumer {
    * @param type the media type of its records
    * @param format the format of keys and values
    * @param withSchemas whether they are decoded with the schemas of the registry
-   * @param fromStart whether partitions without a committed offset are read from their start
+   * @param fromStart whether partitions without a valid offset are read from their start
    * @param autoCommit whether records are committed when the client asks for the next ones
    */
   record Options(
@@ -105,6 +105,7 @@ public final class HttpConsumer {
             group,
             options.fromStart(),
             options.autoCommit(),
+            topic -> parts.reader().topicId(topic),
             this::charge);
   }
 
@@ -288,7 +289,12 @@ public final class HttpConsumer {
 
   private RecordPoll poll(Map<TopicPartition, Long> positions, ConsumedRecords records) {
     return new RecordPoll(
-        parts.reader(), positions, records, parts.clock(), parts.decoders().of(account));
+        parts.reader(),
+        positions,
+        options.fromStart(),
+        records,
+        parts.clock(),
+        parts.decoders().of(account));
   }
 
   private ConsumedRecords noRecords(int bytesMax) {

@@ -18,27 +18,34 @@ import org.apache.kafka.common.TopicPartition;
 final class RecordPoll {
   private final TopicReader reader;
   private final Map<TopicPartition, Long> positions;
+  private final boolean fromStart;
   private final ConsumedRecords records;
   private final Clock clock;
   private final Executor threads;
   private final Map<TopicPartition, Long> reached = new LinkedHashMap<>();
+
+  /** The high watermarks, as far as the leaders know them. */
+  private Map<TopicPartition, Long> ends = Map.of();
 
   /** For inflating and decoding, in all partitions together. */
   private long leftNanos = TimeSlice.RESPONSE_NANOS;
 
   /**
    * @param positions where to read, in the order in which to read
+   * @param fromStart whether a position beyond the log end is reset to the start, or to the end
    * @param threads inflate and decode the records, one task at a time; schemas and permissions may
    *     arrive on an event loop
    */
   RecordPoll(
       TopicReader reader,
       Map<TopicPartition, Long> positions,
+      boolean fromStart,
       ConsumedRecords records,
       Clock clock,
       Executor threads) {
     this.reader = reader;
     this.positions = positions;
+    this.fromStart = fromStart;
     this.records = records;
     this.clock = clock;
     this.threads = threads;
@@ -49,13 +56,28 @@ final class RecordPoll {
     return reader
         .offsets(positions.keySet(), TopicReader.END)
         .thenCompose(
-            ends ->
-                read(
-                    positions.entrySet().stream()
-                        .filter(one -> ends.getOrDefault(one.getKey(), 0L) > one.getValue())
-                        .toList(),
-                    memory))
+            found -> {
+              ends = found;
+              return read(positions.entrySet().stream().filter(this::needsFetch).toList(), memory);
+            })
         .thenApply(done -> reached);
+  }
+
+  /**
+   * A position above the high watermark is fetched too: only the leader can tell whether it is
+   * beyond the log end.
+   */
+  private boolean needsFetch(Map.Entry<TopicPartition, Long> position) {
+    Long end = ends.get(position.getKey());
+    return end != null && !end.equals(position.getValue());
+  }
+
+  /** Applies auto.offset.reset if the read went back, which it does only beyond the log end. */
+  private long next(TopicPartition partition, ReadRecords read) {
+    long position = positions.getOrDefault(partition, 0L);
+    return read.next() >= position || fromStart
+        ? read.next()
+        : Math.min(position, ends.getOrDefault(partition, position));
   }
 
   private CompletionStage<Void> read(
@@ -95,7 +117,7 @@ final class RecordPoll {
       }
       reached.put(partition, one.record().offset() + 1);
     }
-    reached.put(partition, read.next());
+    reached.put(partition, next(partition, read));
     leftNanos = time.leftNanos();
     return leftNanos > 0;
   }

@@ -59,8 +59,11 @@ class RecordPollTest {
   /** Fetch requests that succeed before all others fail. */
   private int fetchesLeft = Integer.MAX_VALUE;
 
+  private ErrorCode error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+
   private MemoryRecords batches =
       MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+  private long position;
   private Clock clock = new ManualClock(0);
   private Executor threads = Runnable::run;
   private final MemoryBudget budget = new MemoryBudget(80_000_000);
@@ -90,6 +93,17 @@ class RecordPollTest {
     fetchesLeft = 1;
 
     assertThat(poll()).isEqualTo(Map.of(PARTITIONS.get(0), 1L));
+  }
+
+  @Test
+  void aPositionAboveTheHighWatermarkStaysUnlessTheLeaderRefusesIt() {
+    position = 5;
+    batches = MemoryRecords.EMPTY;
+    assertThat(poll().values()).containsExactly(5L, 5L);
+
+    fetchesLeft = 0;
+    error = ErrorCode.OFFSET_OUT_OF_RANGE;
+    assertThat(poll().values()).containsExactly(0L, 0L);
   }
 
   @Test
@@ -208,11 +222,12 @@ class RecordPollTest {
 
   private CompletableFuture<Map<TopicPartition, Long>> start(String user, int bytesMax) {
     Map<TopicPartition, Long> starts = new LinkedHashMap<>();
-    PARTITIONS.forEach(partition -> starts.put(partition, 0L));
+    PARTITIONS.forEach(partition -> starts.put(partition, position));
     RecordPoll poll =
         new RecordPoll(
             reader,
             starts,
+            /* fromStart= */ true,
             new ConsumedRecords(EmbeddedFormat.BINARY, null, bytesMax),
             clock,
             threads);
@@ -241,7 +256,7 @@ class RecordPollTest {
     PartitionData partition =
         fetchesLeft-- > 0
             ? new PartitionData().setRecords(MemoryRecords.readableRecords(batches.buffer()))
-            : new PartitionData().setErrorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
+            : new PartitionData().setErrorCode(error.code());
     return new FetchResponseData()
         .setResponses(List.of(new FetchableTopicResponse().setPartitions(List.of(partition))));
   }

@@ -47,6 +47,7 @@ final class TopicViews {
   /**
    * A topic in the list.
    *
+   * @param id tells a recreated topic from its predecessor
    * @param bytes of all replicas; null until the brokers have reported them
    * @param remoteBytes in the remote storage
    * @param partly whether brokers have not reported some of these replicas
@@ -55,6 +56,7 @@ final class TopicViews {
    */
   record TopicRow(
       String name,
+      String id,
       int partitions,
       int replicas,
       boolean internal,
@@ -118,6 +120,7 @@ final class TopicViews {
     int replicas = topic.partitions().stream().mapToInt(one -> one.replicas().size()).sum();
     return new TopicRow(
         topic.name(),
+        topic.id().toString(),
         count,
         topic.partitions().isEmpty() ? 0 : topic.partitions().get(0).replicas().size(),
         topic.internal(),

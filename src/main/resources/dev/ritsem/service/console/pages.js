@@ -145,7 +145,7 @@ export function TopicPage({ name }) {
 function TopicRecords({ topic, partitions }) {
   const offline = partitions.filter(one => one.leader < 0).length;
   return html`${offline > 0 && html`<p class="bad">${plural(offline, 'partition')} cannot be read. <a href=${'/partitions/' + encodeURIComponent(topic.name)}>See why</a></p>`}
-    <${RecordBrowser} topic=${topic.name} partitions=${topic.partitions} />`;
+    <${RecordBrowser} key=${topic.id} topic=${topic.name} partitions=${topic.partitions} />`;
 }
 
 function TopicGroups({ groups, missing }) {

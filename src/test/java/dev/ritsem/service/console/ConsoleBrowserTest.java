@@ -268,6 +268,34 @@ class ConsoleBrowserTest {
   }
 
   @Test
+  void aLivePageStartsOverWhenItsTopicIsRecreated() throws Exception {
+    create("reborn", "old-", 2);
+    // A page with a filter never rereads what it shows.
+    browser.open(url + "/topics/reborn?where=key%3Dk");
+    browser.awaitText("old-1");
+
+    cluster.admin().deleteTopic("reborn").toCompletableFuture().join();
+    create("reborn", "new-", 3);
+
+    browser.awaitText("new-0");
+    browser.awaitNoText("old-1");
+    browser.forgetErrors();
+  }
+
+  private void create(String topic, String prefix, int records) throws Exception {
+    cluster.createTopic(topic, 1, 1, Map.of());
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (int i = 0; i < records; i++) {
+        producer.send(new ProducerRecord<>(topic, "k", prefix + i)).get();
+      }
+    }
+  }
+
+  @Test
   void aShorterRetentionMustBeConfirmed() throws Exception {
     browser.open(url + "/topics/orders?tab=settings");
     browser.click("Edit settings");

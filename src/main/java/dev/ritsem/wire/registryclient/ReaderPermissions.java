@@ -62,7 +62,7 @@ final class ReaderPermissions {
     long answer = answers[index];
     replaceWithNewest(index, id, answer);
     boolean isAllowed = answer == ALLOWED;
-    return !isAllowed && ageNanos() >= answer ? null : isAllowed;
+    return (!isAllowed && ageNanos() >= answer) ? null : isAllowed;
   }
 
   /** Requests what is not known, one id after the other. The stage does not fail. */

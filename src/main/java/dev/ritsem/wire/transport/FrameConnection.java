@@ -158,6 +158,13 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
     receiver = next;
   }
 
+  /** The receiver holds more bytes, or fewer if it is negative. May close the connection. */
+  public void charge(long moreBytes) {
+    if (!ended) {
+      memory.lastingObjects(moreBytes);
+    }
+  }
+
   /** Allows frames of another length from the next one on. */
   public void allowFrames(int bytesMax) {
     frames.allow(bytesMax);

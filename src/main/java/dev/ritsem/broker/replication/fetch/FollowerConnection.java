@@ -27,6 +27,13 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
    */
   private static final int COPIED_BYTES_MAX = 32_768;
 
+  /**
+   * Replication is not charged on so many connections of a follower. A real one fetches a partition
+   * through only one, but an impostor could through all.
+   */
+  private static final int UNCHARGED_CONNECTIONS = 4;
+
+  private final int number;
   private final FrameConnection connection;
   private final EventLoop loop;
   private final FollowerFetchSession session;
@@ -41,10 +48,12 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
 
   FollowerConnection(
       FollowerId follower,
+      int number,
       FrameConnection connection,
       FollowerFetchTargets source,
       ReplicationThrottle throttle,
       Clock clock) {
+    this.number = number;
     this.connection = connection;
     this.loop = connection.eventLoop();
     this.session = new FollowerFetchSession(follower, source, this, throttle, clock);
@@ -157,6 +166,16 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
   @Override
   public void sendPing() {
     connection.send(PeerFrame.LENGTH_BYTES + PeerFrame.PING_BYTES, PeerFrame::writePing);
+  }
+
+  @Override
+  public void charge(long moreBytes) {
+    connection.charge(moreBytes);
+  }
+
+  @Override
+  public boolean chargesReplication() {
+    return number >= UNCHARGED_CONNECTIONS;
   }
 
   @Override

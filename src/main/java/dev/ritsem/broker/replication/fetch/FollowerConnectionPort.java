@@ -21,6 +21,14 @@ public interface FollowerConnectionPort {
 
   void sendPing();
 
+  /** Counts more bytes, or fewer if it is negative, against the memory budget of the connection. */
+  default void charge(long moreBytes) {}
+
+  /** Whether requests for replication are charged too. Never changes. */
+  default boolean chargesReplication() {
+    return false;
+  }
+
   /**
    * Runs a task on the session's thread, later than this call. Called from any thread. Dropped once
    * the connection has ended.

@@ -51,10 +51,6 @@ final class FollowerFetchQueue {
     this.source = source;
   }
 
-  int size() {
-    return size;
-  }
-
   boolean isEmpty() {
     return size == 0;
   }

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A new high watermark goes with records. Without records it goes alone, at most every {@value
  * #PROGRESS_AFTER_MS} ms for the whole connection.
  *
+ * <p>The follower may be invented. A request for an unknown partition keeps nothing. One that its
+ * partition has not accepted yet takes a place that all connections share; without a place it gets
+ * the partition's verdict at once. Repairs and digests are charged to the connection.
+ *
  * <p>Used by one thread; only the notifications of partitions come on any. A partition without new
  * records costs nothing.
  */
@@ -38,11 +42,8 @@ public final class FollowerFetchSession {
   /** The longest delay of a high watermark that no record carries. */
   static final long PROGRESS_AFTER_MS = 50;
 
-  /**
-   * While so many fetch requests wait for their turn, only those for replicas of this broker are
-   * taken. So its replicas bound the memory.
-   */
-  static final int READY_MAX = 100_000;
+  /** How many fetches are refused out of turn before the follower has to read. */
+  static final int UNREAD_REFUSALS_MAX = 100_000;
 
   private final FollowerId follower;
   private final FollowerFetchTargets source;
@@ -51,15 +52,13 @@ public final class FollowerFetchSession {
   private final Clock clock;
   private final Keepalive keepalive;
 
-  /** Every partition with a request that was neither refused nor withdrawn. */
-
-  /** In the order of arrival, because the hash of a key differs from JVM to JVM. */
+  /**
+   * Every partition that is queued, or has a request that was neither refused nor withdrawn. In the
+   * order of arrival, because the hash of a key differs from JVM to JVM.
+   */
   private final Map<PendingFollowerFetch.Key, PendingFollowerFetch> fetches = new LinkedHashMap<>();
 
-  /**
-   * Partitions to send next: each READY one once, here or in {@link #oversized}, and some that were
-   * removed.
-   */
+  /** Partitions to send next: each READY one once, here or in {@link #oversized}. */
   private final FollowerFetchQueue ready;
 
   /** READY partitions taken from {@link #ready} because their next batch exceeds a fair turn. */
@@ -83,6 +82,9 @@ public final class FollowerFetchSession {
 
   /** What {@link #ready} may still send before it is the turn of {@link #oversized}. */
   private long readyCreditBytes;
+
+  /** Sent out of turn since the connection was last writable. */
+  private int unreadRefusals;
 
   private boolean isShortOfMemory;
   private boolean closed;
@@ -141,6 +143,7 @@ public final class FollowerFetchSession {
 
   /** More may be sent again. */
   public void onWritable() {
+    unreadRefusals = 0;
     sendReady();
   }
 
@@ -154,6 +157,7 @@ public final class FollowerFetchSession {
     ready.clear();
     oversized.clear();
     fetches.values().forEach(this::giveUp);
+    fetches.values().forEach(this::releaseMemory);
     fetches.clear();
     if (keepaliveTimer != null) {
       keepaliveTimer.cancel();
@@ -167,11 +171,12 @@ public final class FollowerFetchSession {
         new PendingFollowerFetch.Key(fetch.topicId(), fetch.partition(), Kind.of(fetch));
     PendingFollowerFetch pending = fetches.get(key);
     if (pending == null) {
-      if (ready.size() >= READY_MAX && source.find(key.topicId(), key.partition()) == null) {
-        throw new PeerProtocolException(
-            "fetch for an unknown partition while " + READY_MAX + " other fetches are pending");
-      }
       pending = new PendingFollowerFetch(key, this);
+      FollowerFetchResponse refusal = admit(pending, fetch);
+      if (refusal != null) {
+        refuseOutOfTurn(fetchId, refusal);
+        return;
+      }
       fetches.put(key, pending);
     }
     pending.take(fetchId, fetch);
@@ -181,13 +186,89 @@ public final class FollowerFetchSession {
     makeReady(pending);
   }
 
+  /** Accounts for a new entry of {@link #fetches}; returns the response if it is not to be kept. */
+  private @Nullable FollowerFetchResponse admit(
+      PendingFollowerFetch pending, FollowerFetchRequest fetch) {
+    PendingFollowerFetch.Key key = pending.key;
+    FollowerFetchTarget partition = source.find(key.topicId(), key.partition());
+    if (partition == null) {
+      return unknown(key);
+    }
+    if (key.kind() == Kind.REPLICATION) {
+      pending.isUnconfirmed = source.reserveUnconfirmed();
+      if (!pending.isUnconfirmed) {
+        FollowerFetchResponse verdict = partition.answer(follower, fetch, 0);
+        if (verdict instanceof FollowerFetchResponse.Refused) {
+          return verdict;
+        }
+        release(verdict);
+        pending.partition = partition;
+      }
+    }
+    if (isCharged(key)) {
+      outbound.charge(key.kind().heldBytes);
+    }
+    return null;
+  }
+
+  private boolean isCharged(PendingFollowerFetch.Key key) {
+    return key.kind() != Kind.REPLICATION || outbound.chargesReplication();
+  }
+
+  private static FollowerFetchResponse unknown(PendingFollowerFetch.Key key) {
+    return new FollowerFetchResponse.Refused(
+        key.topicId(), key.partition(), FollowerFetchRequest.NO_EPOCH, ErrorCode.UNKNOWN_TOPIC_ID);
+  }
+
+  /** A follower repeats a request only after it has read the refusal. */
+  private void refuseOutOfTurn(long fetchId, FollowerFetchResponse refusal) {
+    if (!outbound.isWritable() && ++unreadRefusals > UNREAD_REFUSALS_MAX) {
+      throw new PeerProtocolException(
+          "the follower has not read " + UNREAD_REFUSALS_MAX + " refusals");
+    }
+    send(fetchId, refusal);
+  }
+
+  private FollowerFetchResponse ask(
+      PendingFollowerFetch pending,
+      FollowerFetchTarget partition,
+      FollowerFetchRequest fetch,
+      int maxBytes) {
+    FollowerFetchResponse answer = partition.answer(follower, fetch, maxBytes);
+    if (pending.isUnconfirmed && !(answer instanceof FollowerFetchResponse.Refused)) {
+      releasePlace(pending);
+    }
+    return answer;
+  }
+
+  private void remove(PendingFollowerFetch pending) {
+    pending.state = State.IDLE;
+    if (fetches.remove(pending.key, pending)) {
+      releaseMemory(pending);
+    }
+  }
+
+  private void releaseMemory(PendingFollowerFetch pending) {
+    releasePlace(pending);
+    if (isCharged(pending.key)) {
+      outbound.charge(-pending.key.kind().heldBytes);
+    }
+  }
+
+  private void releasePlace(PendingFollowerFetch pending) {
+    if (pending.isUnconfirmed) {
+      pending.isUnconfirmed = false;
+      source.releaseUnconfirmed();
+    }
+  }
+
   /**
    * The throttle delays the records; the owner of the log learns at once how far the follower is.
    */
   private void tellOwner(PendingFollowerFetch pending, FollowerFetchRequest fetch) {
     FollowerFetchTarget partition = partition(pending);
     if (partition != null) {
-      release(partition.answer(follower, fetch, 0));
+      release(ask(pending, partition, fetch, 0));
     }
   }
 
@@ -196,18 +277,23 @@ public final class FollowerFetchSession {
       PendingFollowerFetch pending =
           fetches.get(new PendingFollowerFetch.Key(forget.topicId(), forget.partition(), kind));
       if (pending != null && pending.fetchId == forget.fetchId()) {
-        fetches.remove(pending.key);
+        boolean isQueued = pending.state == State.READY;
         giveUp(pending);
+        if (isQueued) {
+          // Removed in its turn. Until then, the next request takes its place in the queue.
+          pending.state = State.READY;
+        } else {
+          remove(pending);
+        }
       }
     }
   }
 
   private void giveUp(PendingFollowerFetch pending) {
-    pending.cancelWaiters();
-    pending.state = State.IDLE;
-    pending.fetch = null;
-    if (pending.partition != null) {
-      pending.partition.linkLost(follower);
+    FollowerFetchTarget partition = pending.partition;
+    pending.reset();
+    if (partition != null) {
+      partition.linkLost(follower);
     }
   }
 
@@ -245,7 +331,9 @@ public final class FollowerFetchSession {
       boolean isOversizedTurn = !oversized.isEmpty() && (ready.isEmpty() || readyCreditBytes <= 0);
       PendingFollowerFetch pending = (isOversizedTurn ? oversized : ready).remove();
       FollowerFetchRequest fetch = pending.fetch;
-      if (pending.state == State.READY && fetch != null) {
+      if (fetch == null) {
+        remove(pending);
+      } else {
         answer(pending, fetch, isOversizedTurn);
       }
     }
@@ -255,14 +343,7 @@ public final class FollowerFetchSession {
       PendingFollowerFetch pending, FollowerFetchRequest fetch, boolean isOversizedTurn) {
     FollowerFetchTarget partition = partition(pending);
     if (partition == null) {
-      PendingFollowerFetch.Key key = pending.key;
-      end(
-          pending,
-          new FollowerFetchResponse.Refused(
-              key.topicId(),
-              key.partition(),
-              FollowerFetchRequest.NO_EPOCH,
-              ErrorCode.UNKNOWN_TOPIC_ID));
+      end(pending, unknown(pending.key));
       return;
     }
     long allowedBytes =
@@ -274,7 +355,7 @@ public final class FollowerFetchSession {
     }
     long maxBytes = Math.min(allowedBytes, isAnyQueued() ? FAIR_BYTES : Long.MAX_VALUE);
     FollowerFetchResponse answer =
-        partition.answer(follower, fetch, (int) Math.min(maxBytes, fetch.maxBytes()));
+        ask(pending, partition, fetch, (int) Math.min(maxBytes, fetch.maxBytes()));
     if (answer instanceof FollowerFetchResponse.Refused
         && pending.parkUntilLeadership(partition, fetch)) {
       return;
@@ -309,7 +390,7 @@ public final class FollowerFetchSession {
   private void holdBack(
       PendingFollowerFetch pending, FollowerFetchTarget partition, FollowerFetchRequest fetch) {
     pending.state = State.THROTTLED;
-    release(partition.answer(follower, fetch, 0));
+    release(ask(pending, partition, fetch, 0));
     Waiter unused =
         outbound.after(
             ReplicationThrottle.AGAIN_MS,
@@ -341,7 +422,7 @@ public final class FollowerFetchSession {
     }
     if (answer instanceof FollowerFetchResponse.Refused || pending.key.kind() != Kind.REPLICATION) {
       // The next fetch may find another replica of the same partition, or none.
-      fetches.remove(pending.key);
+      remove(pending);
     }
     send(pending.fetchId, answer);
   }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * epoch, and requests while it has no lease.
  */
 public interface FollowerFetchTarget {
+  /** The most that is read for one repair request, unless its first batch is larger. */
+  int REPAIR_BYTES_MAX = 1 << 20;
+
   /** The name of the topic, by which it takes turns on a busy connection. */
   String topic();
 

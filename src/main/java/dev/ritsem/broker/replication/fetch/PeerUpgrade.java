@@ -88,7 +88,8 @@ public final class PeerUpgrade implements ConnectionUpgrade {
       PeerHandshake.Response response,
       FrameConnection connection) {
     Key key = new Key(follower.id(), number);
-    FollowerConnection next = new FollowerConnection(follower, connection, source, throttle, clock);
+    FollowerConnection next =
+        new FollowerConnection(follower, number, connection, source, throttle, clock);
     FollowerConnection earlier = connections.put(key, next);
     next.begin(
         earlier,

@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.fetch;
 
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.concurrent.Waiter;
+import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +26,31 @@ final class PendingFollowerFetch {
   }
 
   /** Identifies a partition of a session. A request replaces only one of the same kind. */
-  record Key(TopicId topicId, int partition, Kind kind) {}
+  record Key(TopicId topicId, int partition, Kind kind) implements Comparable<Key> {
+    private static final Comparator<Key> ORDER =
+        Comparator.comparing(Key::topicId)
+            .thenComparingInt(Key::partition)
+            .thenComparing(Key::kind);
+
+    /** Keeps a hash map fast if hashes collide. */
+    @Override
+    public int compareTo(Key other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   /** The requests that can be pending side by side. */
   enum Kind {
-    REPLICATION,
-    REPAIR,
-    DIGEST;
+    REPLICATION(FollowerFetchTargets.FETCH_BYTES),
+    REPAIR(FollowerFetchTargets.FETCH_BYTES + FollowerFetchTarget.REPAIR_BYTES_MAX),
+    DIGEST(2 * FollowerFetchTargets.FETCH_BYTES);
+
+    /** The memory that a pending request takes. */
+    final int heldBytes;
+
+    Kind(int heldBytes) {
+      this.heldBytes = heldBytes;
+    }
 
     static Kind of(FollowerFetchRequest fetch) {
       return switch (fetch.purpose()) {
@@ -69,6 +88,9 @@ final class PendingFollowerFetch {
   /** Whether a response with offsets alone is to be sent when the turn comes. */
   boolean progressWanted;
 
+  /** Whether it holds a place of {@link FollowerFetchTargets#reserveUnconfirmed}. */
+  boolean isUnconfirmed;
+
   /** What the follower knows. */
   private long sentHighWatermark;
 
@@ -96,6 +118,16 @@ final class PendingFollowerFetch {
     fetchId = id;
     fetch = newest;
     sentHighWatermark = newest.seenHighWatermark();
+  }
+
+  /** Forgets the request, the replica, and what was sent. */
+  void reset() {
+    cancelWaiters();
+    state = State.IDLE;
+    fetch = null;
+    partition = null;
+    progressWanted = false;
+    sentLogStartOffset = UNKNOWN_OFFSET;
   }
 
   /** Sets the waiters; they may have news before this method returns. */

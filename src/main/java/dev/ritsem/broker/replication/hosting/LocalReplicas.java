@@ -17,6 +17,7 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
@@ -50,15 +51,21 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas of a running node. */
 public final class LocalReplicas implements Replicas {
+  /** The part of the memory budget that bounds the fetches which no partition has accepted. */
+  private static final int UNCONFIRMED_PART = 16;
+
   private final ActorSystem<?> system;
   private final ReplicaRegistry registry;
   private final MemoryBudget memory;
+  private final ImagePublisher images;
+  private final Semaphore unconfirmedFetches;
   private final ActorRef<ReplicaSupervisor.Command> supervisor;
   private final ActorRef<RequestedVerifications.Command> verifications;
   private final CompletableFuture<Done> ready;
@@ -82,7 +89,9 @@ public final class LocalReplicas implements Replicas {
       Executor blockingIo) {
     this.system = system;
     this.memory = parts.memory();
-    ImagePublisher images = parts.images();
+    this.images = parts.images();
+    long places = memory.limit() / UNCONFIRMED_PART / FollowerFetchTargets.FETCH_BYTES;
+    this.unconfirmedFetches = new Semaphore((int) Math.min(places, Integer.MAX_VALUE));
     this.blockingIo = blockingIo;
     this.anyDirectory = newShare(parts);
     this.space =
@@ -286,12 +295,26 @@ public final class LocalReplicas implements Replicas {
       }
 
       @Override
+      public boolean reserveUnconfirmed() {
+        return unconfirmedFetches.tryAcquire();
+      }
+
+      @Override
+      public void releaseUnconfirmed() {
+        unconfirmedFetches.release();
+      }
+
+      @Override
       public void memoryReported(BrokerId follower, boolean isShort) {
         memory.followerIsShort(follower, isShort);
       }
 
       @Override
       public void disconnected(BrokerId follower) {
+        if (BrokersImage.of(images.current()).find(follower) == null) {
+          // The ID may be invented. A real follower repeats its report.
+          memory.followerIsShort(follower, false);
+        }
         memory.followerIsAway(follower);
       }
     };

@@ -359,7 +359,11 @@ public final class FetchResponder implements FollowerFetchTarget {
     reported.remove(follower.id());
     readAheads.remove(follower.id());
     discards.forget(follower.id());
-    partition.tellOwner(new LogOwnerCommand.FollowerDisconnected(follower));
+    ReplicaStatus status = partition.status();
+    // Invented followers must not fill the owner's mailbox.
+    if (status.idle() != null || status.replicas().contains(follower.id())) {
+      partition.tellOwner(new LogOwnerCommand.FollowerDisconnected(follower));
+    }
   }
 
   @Override

@@ -25,8 +25,6 @@ import org.slf4j.LoggerFactory;
 final class RepairReads implements FollowerFetchTarget {
   private static final Logger logger = LoggerFactory.getLogger(RepairReads.class);
 
-  private static final int BYTES_MAX = 1 << 20;
-
   private final ReplicaHandle partition;
 
   // Used on the connection's thread. A request that replaces another one waits for its read.
@@ -48,7 +46,7 @@ final class RepairReads implements FollowerFetchTarget {
     CompletableFuture<ByteBuffer> begun = read;
     if (begun == null || (begun.isDone() && offset != fetch.fetchOffset())) {
       offset = fetch.fetchOffset();
-      read = begin(offset, Math.min(BYTES_MAX, fetch.maxBytes()));
+      read = begin(offset, Math.min(REPAIR_BYTES_MAX, fetch.maxBytes()));
       return records(fetch, RecordsSlice.EMPTY);
     }
     if (!begun.isDone() || maxBytes == 0) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.concurrent.Waiter;
+import dev.ritsem.broker.log.read.PurgeMark;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FollowerFetchSessionTest {
+  private static final int PLACES = 1_000;
   private static final int MAX_BYTES = 1_048_576;
   private static final int LARGE_BYTES = 4 * FollowerFetchSession.FAIR_BYTES;
 
@@ -26,12 +28,28 @@ class FollowerFetchSessionTest {
   private final Sent out = new Sent();
   private final FollowerFetchSession session =
       new FollowerFetchSession(
-          new FollowerId(new BrokerId(2), 9),
-          (topicId, partition) -> partitions.get(topicId),
-          out,
-          ReplicationThrottle.NONE,
-          loop);
+          new FollowerId(new BrokerId(2), 9), new Targets(), out, ReplicationThrottle.NONE, loop);
   private long lastFetchId;
+  private int freePlaces = PLACES;
+
+  private final class Targets implements FollowerFetchTargets {
+    @Override
+    public @Nullable FollowerFetchTarget find(TopicId topicId, int partition) {
+      return partitions.get(topicId);
+    }
+
+    @Override
+    public boolean reserveUnconfirmed() {
+      boolean isFree = freePlaces > 0;
+      freePlaces -= isFree ? 1 : 0;
+      return isFree;
+    }
+
+    @Override
+    public void releaseUnconfirmed() {
+      freePlaces++;
+    }
+  }
 
   /** The sent frames; a test limits how many bytes are accepted. */
   private final class Sent implements FollowerConnectionPort {
@@ -40,6 +58,18 @@ class FollowerFetchSessionTest {
     int pings;
     int takesAnswers = Integer.MAX_VALUE;
     String closed = "";
+    long chargedBytes;
+    boolean chargesReplication;
+
+    @Override
+    public void charge(long moreBytes) {
+      chargedBytes += moreBytes;
+    }
+
+    @Override
+    public boolean chargesReplication() {
+      return chargesReplication;
+    }
 
     @Override
     public boolean isWritable() {
@@ -379,12 +409,95 @@ class FollowerFetchSessionTest {
     TopicId known = partition(1).topicId;
     out.takesAnswers = 0;
 
-    for (int i = 0; i <= FollowerFetchSession.READY_MAX; i++) {
+    for (int i = 0; i <= FollowerFetchSession.UNREAD_REFUSALS_MAX; i++) {
       fetch(known, i, 0, 0);
     }
+    for (int i = 0; i < FollowerFetchSession.UNREAD_REFUSALS_MAX; i++) {
+      fetch(new TopicId(9, 9), i, 0, 0);
+    }
 
+    assertThat(out.answers).hasSize(FollowerFetchSession.UNREAD_REFUSALS_MAX);
+    assertThat(out.chargedBytes).isZero();
+    assertThat(freePlaces).isEqualTo(PLACES);
     assertThatThrownBy(() -> fetch(new TopicId(9, 9), 0, 0, 0))
         .isInstanceOf(PeerProtocolException.class);
+  }
+
+  @Test
+  void withdrawnFetchesOfOnePartitionShareOneEntry() {
+    ModelPartition partition = partition(1);
+    partition.append(1);
+    out.takesAnswers = 0;
+    out.chargesReplication = true;
+
+    for (int i = 0; i < 3; i++) {
+      fetch(partition, 0, 0);
+      forget(partition);
+    }
+    assertThat(out.chargedBytes).isEqualTo(FollowerFetchTargets.FETCH_BYTES);
+    take(1);
+    assertThat(out.chargedBytes).isZero();
+    assertThat(out.answers).isEmpty();
+  }
+
+  @Test
+  void aFetchAfterAWithdrawnOneIsAnsweredOnce() {
+    ModelPartition partition = partition(1);
+    partition.append(1);
+    out.takesAnswers = 0;
+
+    fetch(partition, 0, 0);
+    forget(partition);
+    fetch(partition, 0, 0);
+    take(5);
+
+    assertThat(out.answers).containsExactly("2: 8 bytes, hw 0, start 0");
+  }
+
+  @Test
+  void withoutAPlaceOnlyAcceptedFetchesAreKept() {
+    ModelPartition refusing = partition(1);
+    refusing.leaderEpoch++;
+    ModelPartition accepting = partition(2);
+    accepting.append(1);
+    out.takesAnswers = 0;
+    freePlaces = 1;
+
+    fetch(refusing.topicId, 0, 0, 0);
+    fetch(refusing.topicId, 1, 0, 0);
+    fetch(accepting, 0, 0);
+    assertThat(out.answers).containsExactly("2: FENCED_LEADER_EPOCH");
+    take(5);
+
+    assertThat(out.answers).endsWith("1: FENCED_LEADER_EPOCH", "3: 8 bytes, hw 0, start 0");
+    assertThat(freePlaces).isEqualTo(1);
+  }
+
+  @Test
+  void aRepairIsChargedUntilTheConnectionEnds() {
+    ModelPartition refusing = partition(1);
+    refusing.leaderEpoch++;
+    out.takesAnswers = 0;
+
+    fetch(refusing, 0, 0);
+    send(
+        new FollowerFetchRequest(
+            refusing.topicId,
+            0,
+            0,
+            0,
+            -1,
+            -1,
+            MAX_BYTES,
+            FollowerFetchRequest.UNREPORTED,
+            FollowerFetchRequest.Purpose.REPAIR,
+            PurgeMark.NONE,
+            null));
+    assertThat(out.chargedBytes).isGreaterThan(FollowerFetchTarget.REPAIR_BYTES_MAX);
+    session.onClosed();
+
+    assertThat(out.chargedBytes).isZero();
+    assertThat(freePlaces).isEqualTo(PLACES);
   }
 
   @Test
@@ -636,11 +749,18 @@ class FollowerFetchSessionTest {
   }
 
   private void fetch(TopicId topic, int partition, long offset, long seenHighWatermark) {
+    send(new FollowerFetchRequest(topic, partition, 5, offset, -1, seenHighWatermark, MAX_BYTES));
+  }
+
+  private void forget(ModelPartition partition) {
     ByteBuffer bytes = ByteBuffer.allocate(100);
-    PeerFrame.writeFetch(
-        bytes,
-        ++lastFetchId,
-        new FollowerFetchRequest(topic, partition, 5, offset, -1, seenHighWatermark, MAX_BYTES));
+    PeerFrame.writeForget(bytes, lastFetchId, partition.topicId, 0);
+    session.onFrame(bytes.flip().position(PeerFrame.LENGTH_BYTES));
+  }
+
+  private void send(FollowerFetchRequest fetch) {
+    ByteBuffer bytes = ByteBuffer.allocate(100);
+    PeerFrame.writeFetch(bytes, ++lastFetchId, fetch);
     session.onFrame(bytes.flip().position(PeerFrame.LENGTH_BYTES));
     session.onReadComplete();
     loop.runDue();

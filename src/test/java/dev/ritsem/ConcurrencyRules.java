@@ -68,6 +68,7 @@ class ConcurrencyRules {
           "client/internal/diagnostics/ConnectorReader",
           "client/internal/diagnostics/LagTrend",
           "wire/registryclient/KnownSchemas",
+          "wire/registryclient/ReaderPermissions",
           "wire/schema/SchemaCache",
           "service/console/RecentSamples",
           "service/console/Refreshed",

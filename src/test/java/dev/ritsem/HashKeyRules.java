@@ -69,7 +69,6 @@ class HashKeyRules {
           "DelayedDelivery$Key",
           "IsrProposals$Key",
           "PartitionRef",
-          "PendingFollowerFetch$Key",
           "TopicIdPartition",
           // The table has a limit, and a request looks up one key.
           "AbortedSearches$SearchedPart",

@@ -60,7 +60,7 @@ class RequestDecoderTest {
     assertThat(charged.get()).isGreaterThan(5L * length);
   }
 
-  /** Once it is stored, no response that lists it could be encoded, whoever asks. */
+  /** Once it is stored, no response that lists it could be encoded, for any user. */
   @Test
   void textThatOutgrowsAStringOfTheProtocolIsRejected() {
     int invalidBytes = Short.MAX_VALUE / 3;

@@ -1,6 +1,8 @@
 package dev.ritsem.service.rest;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.service.ServiceContext;
@@ -15,11 +17,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends a user's call to the {@link ForwardedConsumerCalls} of another node, and does the waiting.
  */
 record ConsumerForwarder(ServiceContext node, BrokerId to, RequestAccess user) {
+  private static final Logger logger = LoggerFactory.getLogger(ConsumerForwarder.class);
+
   private static final long PAUSE_MS_MIN = 5;
   private static final long PAUSE_MS_MAX = 1_000;
 
@@ -61,7 +67,16 @@ record ConsumerForwarder(ServiceContext node, BrokerId to, RequestAccess user) {
 
   /** If the receipt is lost, the call expires, and its records are delivered again. */
   private void end(Ticket ticket, boolean delivered) {
-    var unused = retried(ForwardedConsumerCalls.RECEIPT, new Receipt(ticket, delivered));
+    Callbacks.onComplete(
+        retried(ForwardedConsumerCalls.RECEIPT, new Receipt(ticket, delivered)),
+        (empty, failure) -> {
+          if (failure != null && delivered) {
+            logger.warn(
+                "Node {} may not know that its HTTP consumer's response was delivered, so the client may get records twice: {}",
+                to,
+                CompletionCause.of(failure).getMessage());
+          }
+        });
   }
 
   private <Q, R> CompletionStage<R> retried(RitsemCall<Q, R> idempotent, Q request) {

@@ -17,6 +17,7 @@ import dev.ritsem.service.rest.consume.ConsumerOperation;
 import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Progress;
 import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Receipt;
 import dev.ritsem.service.rest.consume.ForwardedConsumerCalls.Ticket;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.calls.RitsemCall;
 import dev.ritsem.wire.routing.LocalMetadata;
@@ -151,6 +152,20 @@ class ConsumerRoutesTest {
     assertThat(reply).isCompleted();
     Receipt receipt = new Receipt(ticket, true);
     assertThat(forwarded).endsWith(ticket, ticket, receipt, receipt);
+  }
+
+  @Test
+  void aLostReceiptIsLogged() {
+    laterResponses.add(completedFuture(new Progress(new Reply(200, new byte[10]))));
+    try (CapturedLog log = new CapturedLog(ConsumerForwarder.class.getName())) {
+      CompletableFuture<HttpReply> reply = post("");
+
+      response.complete(new Ticket("first"));
+      endPauses();
+
+      assertThat(reply).isCompleted();
+      assertThat(log.lines()).singleElement().asString().contains("Node 2", "records twice");
+    }
   }
 
   private CompletableFuture<Object> forward(Object request) {

@@ -15,6 +15,7 @@ import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.GrowthLimit;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.token.DelegationTokenRequest.CreateDelegationToken;
 import dev.ritsem.broker.metadata.topic.NewPartitions;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * a broker that reports no room for a while, and sets a config to values of any length.
  */
 final class MetadataGrower {
-  private static final int SNAPSHOT_BYTES_MAX = 12_000;
+  static final int SNAPSHOT_BYTES_MAX = 12_000;
+
   private static final String CONFIG = "leader.replication.throttled.replicas";
   private static final int CONFIG_ENTRIES_MAX = 2_500;
   private static final int PAUSE_MS = 600;
@@ -122,6 +124,9 @@ final class MetadataGrower {
       try {
         room.check(image, request, events);
       } catch (WireException refusal) {
+        if (request instanceof CreateDelegationToken) {
+          throw refusal;
+        }
         reached.add(Mechanism.REFUSED_FOR_THE_SNAPSHOT);
         if (!outgrowsSnapshot(image, events)) {
           violations.add("the controller refuses what fits into a snapshot");
@@ -155,7 +160,8 @@ final class MetadataGrower {
       try {
         room.check(image, request, events);
       } catch (WireException refusal) {
-        if (refusal.error() == ErrorCode.POLICY_VIOLATION) {
+        if (refusal.error() == ErrorCode.POLICY_VIOLATION
+            && !(request instanceof CreateDelegationToken)) {
           reached.add(Mechanism.PARTITION_REFUSED);
           refusedBrokerEpoch = broker == null ? -1 : broker.epoch();
         }

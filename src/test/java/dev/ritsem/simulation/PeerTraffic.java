@@ -70,7 +70,7 @@ final class PeerTraffic implements PeerLinks {
     loop.runNow(action);
   }
 
-  private Waiter after(long delayMs, Runnable task) {
+  Waiter after(long delayMs, Runnable task) {
     boolean[] cancelled = {false};
     machine
         .scheduler()

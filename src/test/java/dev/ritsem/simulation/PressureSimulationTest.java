@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.broker.BrokerLiveness;
 import dev.ritsem.broker.metadata.controller.GrowthLimit;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.simulation.SimulatedThreads.EventLoop;
 import dev.ritsem.testing.QuietLogs;
@@ -20,7 +21,10 @@ import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.routing.PayerTag;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -35,7 +39,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * The cluster simulation with users who want too much, on top of all other faults: they fill the
- * transient memory and the heap, grow the metadata, and give coordinators slow work.
+ * transient memory and the heap, grow the metadata, pose as followers, and give coordinators slow
+ * work.
  */
 @ExtendWith(QuietLogs.class)
 class PressureSimulationTest {
@@ -54,6 +59,10 @@ class PressureSimulationTest {
     PARTITION_REFUSED,
     REFUSED_PARTITION_CREATED_LATER,
     REFUSED_FOR_THE_SNAPSHOT,
+    TOKEN_REFUSED_FOR_ITS_USER,
+    TOKEN_REFUSED_FOR_ALL_USERS,
+    FOLLOWER_FETCH_WITHOUT_A_PLACE,
+    IMPOSTOR_CHARGED,
     COORDINATOR_WORK_QUEUED
   }
 
@@ -113,6 +122,8 @@ class PressureSimulationTest {
     private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
     private final MetadataGrower grower = new MetadataGrower(reached);
     private final List<PassingMember> members = new ArrayList<>();
+    private final Map<BrokerId, Impostor> impostors = new HashMap<>();
+    private final TokenHoarders tokens = new TokenHoarders(reached);
     private boolean hasInitializedForUser;
 
     @Override
@@ -160,6 +171,10 @@ class PressureSimulationTest {
           return "broker %s charges %s bytes of share state and %s of groups"
               .formatted(broker, memory.used(MemoryUse.SHARE_STATE), memory.used(MemoryUse.GROUPS));
         }
+        Impostor impostor = impostors.get(broker);
+        if (impostor != null && impostor.hasLeftSomething()) {
+          return "broker %s still holds memory for the fetches of an impostor".formatted(broker);
+        }
       }
       if (!hasOffsets && members.stream().anyMatch(PassingMember::hasJoinedAfterRefusal)) {
         reached.add(Mechanism.REFUSED_MEMBER_JOINED_AND_RELEASED);
@@ -200,6 +215,14 @@ class PressureSimulationTest {
       pressSoon(
           process, memory.transients(), memory.transients().pin(InProcessConnection.ACCOUNT, 0));
       fillHeapSoon(process, memory, 0);
+      Impostor impostor = new Impostor(process, replicas.followerFetchTargets(), reached);
+      impostors.put(process.machine().id(), impostor);
+      impostor.start();
+    }
+
+    @Override
+    FollowerFetchTargets fetchTargets(BrokerProcess process) {
+      return Objects.requireNonNull(impostors.get(process.machine().id())).seenByFollowers();
     }
 
     /** Looks at the refusals often, because only the last one is known. */
@@ -266,11 +289,12 @@ class PressureSimulationTest {
     @Override
     void formed(Cluster cluster) {
       grower.start(cluster);
+      tokens.start(cluster);
     }
 
     @Override
     GrowthLimit growthLimit(BrokerLiveness liveness, Settings settings) {
-      return grower.limit(liveness, settings);
+      return tokens.watched(grower.limit(liveness, settings));
     }
 
     @Override

@@ -13,9 +13,14 @@ import java.util.function.Function;
 public final class LimitedCalls {
   private LimitedCalls() {}
 
+  /** What a user may do without an authorizer. */
+  public static RequestAccess accessOf(String user) {
+    return new RequestAccess(new SomeRequest(user), null);
+  }
+
   /** A call whose later work counts against a limit. */
   public static HttpCall of(String user, Map<String, String> path, UserLimit pending) {
-    RequestAccess access = new RequestAccess(new SomeRequest(user), null);
+    RequestAccess access = accessOf(user);
     return new HttpCall(path, Map.of(), EmptyHttpHeaders.INSTANCE, access, false)
         .countedBy(pending, Runnable::run);
   }
@@ -26,7 +31,7 @@ public final class LimitedCalls {
       Map<String, String> path,
       MemoryBudget memory,
       Function<HttpCall, CompletionStage<T>> work) {
-    RequestAccess access = new RequestAccess(new SomeRequest(user), null);
+    RequestAccess access = accessOf(user);
     CallMemory ofCall = new CallMemory(memory.transients(), access.account());
     return new HttpCall(path, Map.of(), EmptyHttpHeaders.INSTANCE, access.charging(ofCall), false)
         .updating(work);
@@ -34,7 +39,7 @@ public final class LimitedCalls {
 
   /** A call with a body. */
   public static HttpCall of(String user, Map<String, String> path, String type, byte[] body) {
-    RequestAccess access = new RequestAccess(new SomeRequest(user), null);
+    RequestAccess access = accessOf(user);
     return new HttpCall(
             path, Map.of(), new DefaultHttpHeaders().set("Content-Type", type), access, false)
         .with(body);

@@ -176,10 +176,22 @@ public record RegistryState(
           state.copiesCharge);
     }
     PersistentMap<String, SchemaIds> used = contexts;
+    long size = sizeInBytes;
     for (Map.Entry<String, Integer> last : ((IdsUsed) event).lastIds().entrySet()) {
       used = used.put(last.getKey(), ids(last.getKey()).used(last.getValue()));
+      size += sizeIfNew(last.getKey());
     }
-    return new RegistryState(subjects, used, configs, modes, respelled, sizeInBytes, copiesCharge);
+    return new RegistryState(subjects, used, configs, modes, respelled, size, copiesCharge);
+  }
+
+  /** Whether this is neither the default context nor one that has ever had a schema. */
+  boolean isNew(String context) {
+    return !context.equals(SubjectName.DEFAULT_CONTEXT) && contexts.get(context) == null;
+  }
+
+  /** What the first use of a context adds. It stays for good, because its ids do. */
+  long sizeIfNew(String context) {
+    return isNew(context) ? entrySize(context) : 0;
   }
 
   /** A record stays as it was read until it is written anew. */
@@ -235,7 +247,7 @@ public record RegistryState(
         configs,
         modes,
         respelled,
-        base.sizeInBytes + sizeOf(added, known),
+        base.sizeInBytes + sizeOf(added, known) + base.sizeIfNew(context),
         base.copiesCharge + copyCharge(added, known));
   }
 

@@ -17,11 +17,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides which versions are registered and deleted. Quick enough for an event loop. */
 final class SchemaControl {
   /** A version in a path that stands for the newest one. */
   static final int LATEST = -1;
+
+  private static final int CONTEXT_LENGTH_MAX = 255;
+
+  /** So that {@link IdsUsed} fits into a batch, even if each character is escaped. */
+  private static final int CONTEXTS_CHARACTERS_MAX = 150_000;
+
+  /** What a context counts besides its name. */
+  private static final int CHARACTERS_PER_CONTEXT = 20;
 
   private SchemaControl() {}
 
@@ -58,10 +67,15 @@ final class SchemaControl {
       return RegistryDecision.of(Optional.empty());
     }
     checkReferences(state, added, imports);
+    String context = SubjectName.of(added.subject()).context();
+    if (state.isNew(context)) {
+      requireRoomForContext(state, context);
+    }
     Map<String, JsonFragment> more = Map.of(RegistryMemoryLimit.OWNER, limit.owner());
     limit.require(
         state,
         RegistryState.entrySize(added.subject())
+            + state.sizeIfNew(context)
             + JsonFragment.sizeInBytes(more)
             + added.content().sizeInBytes());
     SchemaVersion version =
@@ -85,6 +99,22 @@ final class SchemaControl {
         .forEach(one -> events.add(new SchemaRemoved(one.subject(), one.version())));
     events.add(new SchemaStored(version));
     return new RegistryDecision<>(events, Optional.of(version));
+  }
+
+  private static void requireRoomForContext(RegistryState state, String context) {
+    if (context.length() > CONTEXT_LENGTH_MAX) {
+      throw RegistryException.tooLarge(
+          "The name of a context can have at most %s characters.".formatted(CONTEXT_LENGTH_MAX));
+    }
+    long characters =
+        Stream.concat(
+                Stream.of(context), state.contexts().values().stream().map(SchemaIds::context))
+            .mapToLong(name -> name.length() + CHARACTERS_PER_CONTEXT)
+            .sum();
+    if (characters > CONTEXTS_CHARACTERS_MAX) {
+      throw RegistryException.tooLarge(
+          "The registry has no room for another context, because it keeps the IDs of deleted ones too: use a context that has had schemas before.");
+    }
   }
 
   /** The versions of a subject with this content, in order. */

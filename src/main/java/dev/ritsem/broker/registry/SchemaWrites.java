@@ -104,8 +104,7 @@ final class SchemaWrites {
 
   /** Contexts are for the whole cluster, and their ids are kept forever. */
   private static void requireContext(RegistrySession session, SubjectName context) {
-    if (!context.isInDefaultContext()
-        && session.state().contexts().get(context.context()) == null) {
+    if (session.state().isNew(context.context())) {
       session.permissions().require(AclOperation.CREATE, context.text());
     }
   }

@@ -465,6 +465,34 @@ class RegistryOperationsTest {
     assertThat(registry.get("/contexts")).isEqualTo("200 [\".\"]");
   }
 
+  /** One record must hold the last IDs of all contexts, and they are never forgotten. */
+  @Test
+  void contextsAreChargedAndLimitedAlsoWhenTheyAreEmpty() {
+    String padding = "€".repeat(248);
+    int count = 0;
+    while (registry.register(":.%s%s:s".formatted(count, padding), RIDE).startsWith("200")) {
+      registry.delete("/subjects/:.%s%s:s".formatted(count, padding));
+      registry.delete("/subjects/:.%s%s:s?permanent=true".formatted(count, padding));
+      assertThat(++count).isLessThan(600);
+    }
+
+    assertThat(registry.register(":.other%s:s".formatted(padding), RIDE))
+        .contains("42209", "no room for another context");
+    assertThat(registry.state().sizeInBytes()).isGreaterThan(500L * count);
+    assertThat(registry.replayedAfterCompaction().sizeInBytes())
+        .isEqualTo(registry.state().sizeInBytes());
+    assertThat(registry.log().get(registry.log().size() - 1).getValue()).hasSizeLessThan(1_000_000);
+    assertThat(registry.register(":.0%s:s".formatted(padding), RIDE)).startsWith("200 {\"id\":2,");
+    assertThat(registry.register("rides-value", RIDE)).startsWith("200");
+  }
+
+  @Test
+  void aNewContextHasAShortName() {
+    assertThat(registry.register(":.%s:s".formatted("x".repeat(255)), RIDE))
+        .contains("42209", "255 characters");
+    assertThat(registry.register(":.%s:s".formatted("x".repeat(254)), RIDE)).startsWith("200");
+  }
+
   @Test
   void fieldsOfNewerClientsAreKeptOrIgnored() {
     String body =

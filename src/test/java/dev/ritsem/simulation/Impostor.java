@@ -22,9 +22,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that poses as a follower of one broker process. It sends and withdraws fetches with any
- * epoch and offset, asks for repairs, stops reading, and connects again. Now and then it takes all
- * places for fetches that no partition has accepted, as many such connections would.
+ * A client that has got past the handshake of one broker process, and poses as a follower. It sends
+ * and withdraws fetches with any epoch and offset, asks for repairs, stops reading, and connects
+ * again. Now and then it takes all places for fetches that no partition has accepted, as many such
+ * connections would.
  */
 final class Impostor {
   private static final FollowerId INVENTED = new FollowerId(new BrokerId(99), 0);

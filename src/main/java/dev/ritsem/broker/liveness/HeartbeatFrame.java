@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * The frames of a heartbeat connection between a broker and a voter. It begins as an ordinary
  * connection to a listener, with a request (header version 1) whose API key Kafka does not use and
  * no ApiVersions response lists. The voter responds with a welcome, before which the broker sends
- * nothing more, or closes the connection of a broker that looks for another voter. All further
- * frames have fixed fields after their length (i32), big-endian:
+ * nothing more, or closes the connection of a broker that it does not know or that looks for
+ * another voter. All further frames have fixed fields after their length (i32), big-endian:
  *
  * <pre>
  *  greeting   api key i16 = {@value #API_KEY} | version i16 = 0 | correlation id i32 = 0 | client id i16 = -1
- *             | voter id i32 | cluster id (i16 length, UTF-8)
+ *             | voter id i32 | cluster id (i16 length, UTF-8) | broker id i32 | member uid i64
  *  welcome    type i8 = 18
  *  heartbeat  type i8 = 1 | broker id i32 | broker epoch i64 | member uid i64 | number i64 | image version i64
  *             | flags i8 (1 ready, 2 wants shutdown, 4 confirms, 8 full) | token
@@ -55,8 +55,12 @@ public final class HeartbeatFrame {
 
   private HeartbeatFrame() {}
 
-  /** The voter and the cluster that a broker looks for. */
-  public record Greeting(BrokerId voter, String clusterId) {}
+  /**
+   * The voter and the cluster that a broker looks for.
+   *
+   * @param memberUid of the broker's node in the Akka cluster. Clients cannot learn it
+   */
+  public record Greeting(BrokerId voter, String clusterId, BrokerId broker, long memberUid) {}
 
   /** Received bytes are not a valid frame. */
   public static final class MalformedException extends RuntimeException {
@@ -73,6 +77,7 @@ public final class HeartbeatFrame {
     to.putShort(API_KEY).putShort((short) 0).putInt(0).putShort((short) -1);
     to.putInt(greeting.voter().value());
     putText(to, greeting.clusterId());
+    to.putInt(greeting.broker().value()).putLong(greeting.memberUid());
     end(to, start);
   }
 
@@ -88,7 +93,11 @@ public final class HeartbeatFrame {
         () -> {
           long unusedHeader = frame.getLong();
           short unusedClientId = frame.getShort();
-          return new Greeting(new BrokerId(frame.getInt()), text(frame));
+          return new Greeting(
+              new BrokerId(frame.getInt()),
+              text(frame),
+              new BrokerId(frame.getInt()),
+              frame.getLong());
         });
   }
 

@@ -22,7 +22,7 @@ class HeartbeatFrameTest {
 
   @Test
   void framesOfBrokersAreUnchanged() {
-    Greeting greeting = new Greeting(broker(3), "5L6g3nShT-eMCtK--X86sw");
+    Greeting greeting = new Greeting(broker(3), "5L6g3nShT-eMCtK--X86sw", broker(4), -42);
     assertThat(
             HeartbeatFrame.readGreeting(framed(to -> HeartbeatFrame.writeGreeting(to, greeting))))
         .isEqualTo(greeting);
@@ -53,7 +53,7 @@ class HeartbeatFrameTest {
   @Test
   void theLongestFramesFit() {
     HeartbeatResponse wordy = response(ErrorCode.UNKNOWN_SERVER_ERROR, "ü".repeat(10_000), true);
-    Greeting odd = new Greeting(broker(3), "x".repeat(10_000));
+    Greeting odd = new Greeting(broker(3), "x".repeat(10_000), broker(4), 42);
 
     assertThat(framed(to -> HeartbeatFrame.writeResponse(to, wordy)).remaining())
         .isLessThan(HeartbeatFrame.BYTES_MAX);

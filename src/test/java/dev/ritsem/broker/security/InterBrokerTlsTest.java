@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.replication.fetch.FollowerId;
 import dev.ritsem.broker.replication.fetch.PeerHandshake;
@@ -163,7 +164,7 @@ class InterBrokerTlsTest {
   @Test
   void aFollowerWithoutALoginIsRefused() throws Exception {
     try (Socket socket = connectToBrokers()) {
-      send(socket, greeting());
+      send(socket, greeting("any"));
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
   }
@@ -172,25 +173,45 @@ class InterBrokerTlsTest {
   void aUserWithoutThePermissionOfBrokersIsRejectedAsAFollower() throws Exception {
     try (Socket socket = connectToBrokers()) {
       DataInputStream in = new DataInputStream(socket.getInputStream());
-      ask(
-          socket,
-          in,
-          ApiKeys.SASL_HANDSHAKE,
-          1,
-          new SaslHandshakeRequestData().setMechanism("PLAIN"));
-      byte[] login = "\0alice\0hers".getBytes(StandardCharsets.UTF_8);
-      ask(
-          socket,
-          in,
-          ApiKeys.SASL_AUTHENTICATE,
-          2,
-          new SaslAuthenticateRequestData().setAuthBytes(login));
+      logIn(socket, in, "alice", "hers");
       ask(socket, in, ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
 
-      send(socket, greeting());
+      send(socket, greeting("any"));
 
       assertThat(in.read()).isEqualTo(-1);
     }
+  }
+
+  /** Without an authorizer, every client has that permission. */
+  @Test
+  void aUserWithThePermissionOfBrokersIsStillNoNode() throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port("OPEN")));
+        Socket socket = connectToBrokers()) {
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      logIn(socket, in, "node", "its secret");
+
+      send(socket, greeting(admin.describeCluster().clusterId().get(LIMIT_S, TimeUnit.SECONDS)));
+
+      assertThat(PeerHandshake.readResponse(ByteBuffer.wrap(in.readNBytes(in.readInt()))).error())
+          .isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED);
+    }
+  }
+
+  private static void logIn(Socket socket, DataInputStream in, String user, String password)
+      throws IOException {
+    ask(
+        socket,
+        in,
+        ApiKeys.SASL_HANDSHAKE,
+        1,
+        new SaslHandshakeRequestData().setMechanism("PLAIN"));
+    byte[] login = ("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8);
+    ask(
+        socket,
+        in,
+        ApiKeys.SASL_AUTHENTICATE,
+        2,
+        new SaslAuthenticateRequestData().setAuthBytes(login));
   }
 
   private Socket connectToBrokers() throws Exception {
@@ -200,9 +221,9 @@ class InterBrokerTlsTest {
         .createSocket(InetAddress.getLoopbackAddress(), port("BROKERS"));
   }
 
-  private static ByteBuffer greeting() {
+  private static ByteBuffer greeting(String clusterId) {
     ByteBuffer greeting =
-        PeerHandshake.request("any", new BrokerId(1), new FollowerId(new BrokerId(2), 1), 0);
+        PeerHandshake.request(clusterId, new BrokerId(1), new FollowerId(new BrokerId(2), 1), 0, 0);
     return ByteBuffer.allocate(Integer.BYTES + greeting.remaining())
         .putInt(greeting.remaining())
         .put(greeting)

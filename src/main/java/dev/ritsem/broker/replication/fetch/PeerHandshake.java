@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BiPredicate;
 
 /**
  * How an ordinary connection to a listener becomes one between brokers: one request and one
@@ -14,7 +15,7 @@ import java.nio.charset.StandardCharsets;
  * <pre>
  *  request   api key i16 = {@value #API_KEY} | version i16 = 0 | correlation id i32 | client id i16 = -1
  *            | cluster id (i16 length, UTF-8) | leader id i32 | follower id i32 | follower's broker epoch i64
- *            | connection i16 | lowest protocol version i16 | highest protocol version i16
+ *            | follower's member uid i64 | connection i16 | lowest protocol version i16 | highest protocol version i16
  *  response  correlation id i32 | error i16 | protocol version i16
  * </pre>
  *
@@ -48,6 +49,7 @@ public final class PeerHandshake {
    *
    * @param clusterId of the cluster that both must belong to
    * @param leader whom it believes to reach
+   * @param memberUid of the follower's node in the Akka cluster. Clients cannot learn it
    * @param connection counts the follower's connections to this leader from 0; a new one takes the
    *     place of the earlier one with its number
    */
@@ -56,6 +58,7 @@ public final class PeerHandshake {
       String clusterId,
       BrokerId leader,
       FollowerId follower,
+      long memberUid,
       short connection,
       short lowestVersion,
       short highestVersion) {}
@@ -64,20 +67,21 @@ public final class PeerHandshake {
    * The leader's response to the handshake.
    *
    * @param error NONE; INCONSISTENT_CLUSTER_ID; UNSUPPORTED_VERSION; BROKER_NOT_AVAILABLE if this
-   *     is not the broker that the follower requested
+   *     is not the broker that the follower requested; BROKER_ID_NOT_REGISTERED if the leader does
+   *     not know the follower's node
    * @param version the version of the following frames; 0 with an error
    */
   public record Response(int correlationId, ErrorCode error, short version) {}
 
   /** A request of this node, without its length. */
   public static ByteBuffer request(
-      String clusterId, BrokerId leader, FollowerId follower, int connection) {
+      String clusterId, BrokerId leader, FollowerId follower, long memberUid, int connection) {
     byte[] cluster = clusterId.getBytes(StandardCharsets.UTF_8);
     ByteBuffer bytes = ByteBuffer.allocate(REQUEST_BYTES_MAX);
     bytes.putShort(API_KEY).putShort(REQUEST_VERSION).putInt(0).putShort((short) -1);
     bytes.putShort((short) cluster.length).put(cluster);
     bytes.putInt(leader.value()).putInt(follower.id().value()).putLong(follower.brokerEpoch());
-    bytes.putShort((short) connection);
+    bytes.putLong(memberUid).putShort((short) connection);
     return bytes.putShort(LOWEST_VERSION).putShort(HIGHEST_VERSION).flip();
   }
 
@@ -112,6 +116,7 @@ public final class PeerHandshake {
             text(frame),
             new BrokerId(frame.getInt()),
             new FollowerId(new BrokerId(frame.getInt()), frame.getLong()),
+            frame.getLong(),
             frame.getShort(),
             frame.getShort(),
             frame.getShort());
@@ -125,8 +130,13 @@ public final class PeerHandshake {
     return request;
   }
 
-  /** The response of a broker to a request. */
-  public static Response answer(Request request, String clusterId, BrokerId self) {
+  /**
+   * The response of a broker to a request.
+   *
+   * @param isNode whether a node of the cluster has this id and member uid
+   */
+  public static Response answer(
+      Request request, String clusterId, BrokerId self, BiPredicate<BrokerId, Long> isNode) {
     ErrorCode error = ErrorCode.NONE;
     if (!request.clusterId().equals(clusterId)) {
       error = ErrorCode.INCONSISTENT_CLUSTER_ID;
@@ -135,6 +145,8 @@ public final class PeerHandshake {
     } else if (request.lowestVersion() > HIGHEST_VERSION
         || request.highestVersion() < LOWEST_VERSION) {
       error = ErrorCode.UNSUPPORTED_VERSION;
+    } else if (!isNode.test(request.follower().id(), request.memberUid())) {
+      error = ErrorCode.BROKER_ID_NOT_REGISTERED;
     }
     short version =
         error == ErrorCode.NONE

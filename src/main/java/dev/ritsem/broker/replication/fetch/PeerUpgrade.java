@@ -8,6 +8,7 @@ import dev.ritsem.wire.transport.FrameConnection;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ public final class PeerUpgrade implements ConnectionUpgrade {
 
   private final String clusterId;
   private final BrokerId self;
+  private final BiPredicate<BrokerId, Long> isNode;
   private final FollowerFetchTargets source;
   private final ReplicationThrottle throttle;
   private final Clock clock;
@@ -34,17 +36,20 @@ public final class PeerUpgrade implements ConnectionUpgrade {
   /**
    * For a leader.
    *
+   * @param isNode whether a node of the cluster has this id and member uid
    * @param source what may be fetched here
    * @param throttle of all that is sent to followers
    */
   public PeerUpgrade(
       String clusterId,
       BrokerId self,
+      BiPredicate<BrokerId, Long> isNode,
       FollowerFetchTargets source,
       ReplicationThrottle throttle,
       Clock clock) {
     this.clusterId = clusterId;
     this.self = self;
+    this.isNode = isNode;
     this.source = source;
     this.throttle = throttle;
     this.clock = clock;
@@ -71,7 +76,7 @@ public final class PeerUpgrade implements ConnectionUpgrade {
       connection.close(String.valueOf(e.getMessage()));
       return null;
     }
-    PeerHandshake.Response response = PeerHandshake.answer(request, clusterId, self);
+    PeerHandshake.Response response = PeerHandshake.answer(request, clusterId, self, isNode);
     if (response.error() != ErrorCode.NONE) {
       respond(connection, response);
       connection.close(

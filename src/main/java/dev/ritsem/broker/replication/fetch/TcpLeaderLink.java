@@ -207,7 +207,11 @@ final class TcpLeaderLink implements LinkTransport {
     public void onOpened() {
       ByteBuffer request =
           PeerHandshake.request(
-              parts.clusterId(), leader, new FollowerId(parts.self(), brokerEpoch), number);
+              parts.clusterId(),
+              leader,
+              new FollowerId(parts.self(), brokerEpoch),
+              parts.memberUid(),
+              number);
       frames.send(
           Integer.BYTES + request.remaining(), to -> to.putInt(request.remaining()).put(request));
     }

@@ -28,6 +28,7 @@ public final class TcpPeerLinks implements PeerLinks, AutoCloseable {
   /**
    * The parts that all links share.
    *
+   * @param memberUid of this node in the Akka cluster
    * @param brokerEpoch of this broker's registration, or -1 before it: then it does not connect.
    *     When the epoch changes, links reconnect, so that leaders know the current one
    * @param addresses of the leaders
@@ -38,6 +39,7 @@ public final class TcpPeerLinks implements PeerLinks, AutoCloseable {
   public record Parts(
       String clusterId,
       BrokerId self,
+      long memberUid,
       LongSupplier brokerEpoch,
       PeerAddresses addresses,
       BrokerConnector dialler,

@@ -84,7 +84,10 @@ final class HeartbeatClient {
       return;
     }
     if (connection == null) {
-      Connection begun = new Connection(clusterId);
+      Connection begun =
+          new Connection(
+              new HeartbeatFrame.Greeting(
+                  voter, clusterId, heartbeat.broker(), heartbeat.memberUid()));
       connection = begun;
       parts.dialler().dial(address, CONNECT_MS_MAX, begun.frames);
     }
@@ -95,7 +98,7 @@ final class HeartbeatClient {
 
   /** One connection, from the attempt to make it to its end. */
   private final class Connection implements FrameConnection.Receiver {
-    private final String clusterId;
+    private final HeartbeatFrame.Greeting greeting;
     private final FrameConnection frames =
         new FrameConnection(loop, parts.clock(), HeartbeatFrame.BYTES_MAX, this);
     private @Nullable Consumer<HeartbeatResponse> receiver;
@@ -110,8 +113,8 @@ final class HeartbeatClient {
     private boolean welcome;
     private boolean ended;
 
-    Connection(String clusterId) {
-      this.clusterId = clusterId;
+    Connection(HeartbeatFrame.Greeting greeting) {
+      this.greeting = greeting;
     }
 
     boolean isOverdue() {
@@ -133,7 +136,6 @@ final class HeartbeatClient {
     public void onOpened() {
       connected = true;
       parts.crashes().opened(voter);
-      HeartbeatFrame.Greeting greeting = new HeartbeatFrame.Greeting(voter, clusterId);
       frames.send(HeartbeatFrame.BYTES_MAX, to -> HeartbeatFrame.writeGreeting(to, greeting));
     }
 

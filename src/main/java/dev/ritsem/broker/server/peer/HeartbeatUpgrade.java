@@ -9,6 +9,7 @@ import dev.ritsem.wire.transport.FrameConnection;
 import io.netty.channel.EventLoop;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.nio.ByteBuffer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts the heartbeat connections of brokers at a voter. */
@@ -18,23 +19,27 @@ public final class HeartbeatUpgrade implements ConnectionUpgrade {
 
   private final String clusterId;
   private final BrokerId self;
+  private final BiPredicate<BrokerId, Long> isNode;
   private final HeartbeatReceiver receiver;
   private final BrokerLivenessListener liveness;
   private final BrokerCrashDetector crashes;
   private final EventLoop loop;
 
   /**
+   * @param isNode whether a node of the cluster has this id and member uid
    * @param loop of all these connections
    */
   public HeartbeatUpgrade(
       String clusterId,
       BrokerId self,
+      BiPredicate<BrokerId, Long> isNode,
       HeartbeatReceiver receiver,
       BrokerLivenessListener liveness,
       BrokerCrashDetector crashes,
       EventLoop loop) {
     this.clusterId = clusterId;
     this.self = self;
+    this.isNode = isNode;
     this.receiver = receiver;
     this.liveness = liveness;
     this.crashes = crashes;
@@ -57,13 +62,16 @@ public final class HeartbeatUpgrade implements ConnectionUpgrade {
     String refusal;
     try {
       HeartbeatFrame.Greeting greeting = HeartbeatFrame.readGreeting(request);
-      if (greeting.equals(new HeartbeatFrame.Greeting(self, clusterId))) {
+      if (!greeting.voter().equals(self) || !greeting.clusterId().equals(clusterId)) {
+        refusal =
+            "misdirected heartbeat connection: a broker of cluster %s expected voter %s"
+                .formatted(greeting.clusterId(), greeting.voter());
+      } else if (!isNode.test(greeting.broker(), greeting.memberUid())) {
+        refusal = "heartbeat connection of an unknown process as broker " + greeting.broker();
+      } else {
         connection.moveTo(loop, () -> begin(connection));
         return new HeartbeatServerConnection(connection, receiver, liveness, crashes);
       }
-      refusal =
-          "misdirected heartbeat connection: a broker of cluster %s expected voter %s"
-              .formatted(greeting.clusterId(), greeting.voter());
     } catch (HeartbeatFrame.MalformedException e) {
       refusal = String.valueOf(e.getMessage());
     }

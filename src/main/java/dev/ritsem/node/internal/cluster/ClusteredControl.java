@@ -121,6 +121,7 @@ public final class ClusteredControl implements NodeControl {
   private final ClusterSettings cluster;
   private final ActorSystem<?> system;
   private final UUID incarnation;
+  private final long memberUid;
 
   /** The voters in the settings, which decide until the metadata names others. */
   private final List<BrokerId> voters;
@@ -233,6 +234,7 @@ public final class ClusteredControl implements NodeControl {
         system, () -> Set.copyOf(VotersImage.idsIn(parts.images().current(), voters)));
     LastToLeave.watchWhenLeaving(system);
     ClusterMembers members = new AkkaClusterMembers(system);
+    this.memberUid = members.selfUid();
     Consumer<List<Voter>> journal = unused -> {};
     CompletionStage<Done> usable = CompletableFuture.completedFuture(Done.getInstance());
     if (cluster.controls()) {
@@ -257,7 +259,7 @@ public final class ClusteredControl implements NodeControl {
                 parts.nodeId(),
                 singleton,
                 voters,
-                members.selfUid(),
+                memberUid,
                 heartbeats.clients(),
                 this::condition,
                 timings,
@@ -461,6 +463,7 @@ public final class ClusteredControl implements NodeControl {
             new TcpPeerLinks.Parts(
                 clusterId,
                 parts.nodeId(),
+                memberUid,
                 session::brokerEpoch,
                 brokerAddresses(),
                 dialler,
@@ -503,6 +506,7 @@ public final class ClusteredControl implements NodeControl {
         new PeerUpgrade(
             clusterId,
             parts.nodeId(),
+            heartbeats::isNode,
             replicas.followerFetchTargets(),
             throttle(ImageThrottleRules.ofLeader(parts.images(), parts.nodeId())),
             parts.clock()));

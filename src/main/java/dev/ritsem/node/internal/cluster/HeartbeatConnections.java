@@ -128,7 +128,18 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
 
   /** Accepts the heartbeat connections of other brokers, if this node is or can be a voter. */
   ConnectionUpgrade upgrade(String clusterId) {
-    return new HeartbeatUpgrade(clusterId, self, receiver, this, crashes, loops.aside());
+    return new HeartbeatUpgrade(
+        clusterId, self, this::isNode, receiver, this, crashes, loops.aside());
+  }
+
+  /**
+   * Whether a connection comes from a node. Without an authorizer, nothing else tells it from a
+   * client. Gossip or the metadata may know a new process first.
+   */
+  boolean isNode(BrokerId broker, long memberUid) {
+    BrokerRegistration registration = BrokersImage.of(images.current()).find(broker);
+    return (registration != null && registration.memberUid() == memberUid)
+        || members.isMember(broker, memberUid);
   }
 
   /** The session whose lease depends on the voters. */

@@ -28,6 +28,8 @@ public final class PeerFixture implements AutoCloseable {
   public static final BrokerId LEADER = new BrokerId(1);
   public static final BrokerId FOLLOWER = new BrokerId(2);
 
+  public static final long MEMBER_UID = 42;
+
   private static final Duration STOP = Duration.ofSeconds(5);
   private static final int FRAME_BYTES_MAX = 8 << 20;
 
@@ -56,7 +58,14 @@ public final class PeerFixture implements AutoCloseable {
             MemoryBudget.unlimited(),
             clock);
     server.offer(
-        "PLAINTEXT", new PeerUpgrade(CLUSTER, LEADER, source, ReplicationThrottle.NONE, clock));
+        "PLAINTEXT",
+        new PeerUpgrade(
+            CLUSTER,
+            LEADER,
+            (broker, uid) -> uid == MEMBER_UID,
+            source,
+            ReplicationThrottle.NONE,
+            clock));
     server.bind();
     server.serve(new RequestDispatcher(Map.of(), services));
   }
@@ -72,6 +81,7 @@ public final class PeerFixture implements AutoCloseable {
             new TcpPeerLinks.Parts(
                 clusterId,
                 self,
+                MEMBER_UID,
                 brokerEpoch::get,
                 broker -> new BrokerAddress(broker.value(), "127.0.0.1", server.port("PLAINTEXT")),
                 new BrokerConnector(

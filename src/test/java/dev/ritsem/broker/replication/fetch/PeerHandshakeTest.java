@@ -6,46 +6,49 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import java.nio.ByteBuffer;
+import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
 class PeerHandshakeTest {
   private static final BrokerId LEADER = new BrokerId(1);
   private static final FollowerId FOLLOWER = new FollowerId(new BrokerId(2), 77);
+  private static final long UID = 42;
+  private static final BiPredicate<BrokerId, Long> IS_NODE = (broker, uid) -> uid == UID;
 
   @Test
   void aRequestIsReadAsItWasWritten() {
     PeerHandshake.Request request =
-        PeerHandshake.readRequest(PeerHandshake.request("the-cluster", LEADER, FOLLOWER, 3));
+        PeerHandshake.readRequest(PeerHandshake.request("the-cluster", LEADER, FOLLOWER, UID, 3));
 
     assertThat(request)
         .isEqualTo(
             new PeerHandshake.Request(
-                0, "the-cluster", LEADER, FOLLOWER, (short) 3, (short) 4, (short) 4));
-    assertThat(PeerHandshake.answer(request, "the-cluster", LEADER))
+                0, "the-cluster", LEADER, FOLLOWER, UID, (short) 3, (short) 4, (short) 4));
+    assertThat(PeerHandshake.answer(request, "the-cluster", LEADER, IS_NODE))
         .isEqualTo(new PeerHandshake.Response(0, ErrorCode.NONE, (short) 4));
   }
 
   @Test
   void anotherClusterBrokerOrVersionHasItsOwnError() {
     PeerHandshake.Request request =
-        PeerHandshake.readRequest(PeerHandshake.request("the-cluster", LEADER, FOLLOWER, 0));
+        PeerHandshake.readRequest(PeerHandshake.request("the-cluster", LEADER, FOLLOWER, UID, 0));
 
-    assertThat(PeerHandshake.answer(request, "another", LEADER).error())
+    assertThat(PeerHandshake.answer(request, "another", LEADER, IS_NODE).error())
         .isEqualTo(ErrorCode.INCONSISTENT_CLUSTER_ID);
-    assertThat(PeerHandshake.answer(request, "the-cluster", new BrokerId(9)).error())
+    assertThat(PeerHandshake.answer(request, "the-cluster", new BrokerId(9), IS_NODE).error())
         .isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
     PeerHandshake.Request newer =
         new PeerHandshake.Request(
-            5, "the-cluster", LEADER, FOLLOWER, (short) 0, (short) 1, (short) 2);
-    assertThat(PeerHandshake.answer(newer, "the-cluster", LEADER))
+            5, "the-cluster", LEADER, FOLLOWER, UID, (short) 0, (short) 1, (short) 2);
+    assertThat(PeerHandshake.answer(newer, "the-cluster", LEADER, IS_NODE))
         .isEqualTo(new PeerHandshake.Response(5, ErrorCode.UNSUPPORTED_VERSION, (short) 0));
   }
 
   @Test
   void theHighestCommonVersionIsChosen() {
     PeerHandshake.Request wider =
-        new PeerHandshake.Request(5, "c", LEADER, FOLLOWER, (short) 0, (short) 0, (short) 9);
-    assertThat(PeerHandshake.answer(wider, "c", LEADER).version())
+        new PeerHandshake.Request(5, "c", LEADER, FOLLOWER, UID, (short) 0, (short) 0, (short) 9);
+    assertThat(PeerHandshake.answer(wider, "c", LEADER, IS_NODE).version())
         .isEqualTo(PeerHandshake.HIGHEST_VERSION);
   }
 
@@ -65,7 +68,7 @@ class PeerHandshakeTest {
 
   @Test
   void aRequestOfTheWrongLengthIsRejected() {
-    ByteBuffer request = PeerHandshake.request("the-cluster", LEADER, FOLLOWER, 0);
+    ByteBuffer request = PeerHandshake.request("the-cluster", LEADER, FOLLOWER, UID, 0);
     for (int length = 0; length < request.limit(); length++) {
       ByteBuffer cut = request.duplicate().limit(length);
       assertThatThrownBy(() -> PeerHandshake.readRequest(cut))
@@ -74,7 +77,7 @@ class PeerHandshakeTest {
     ByteBuffer longer = ByteBuffer.allocate(request.limit() + 1).put(request).position(0);
     assertThatThrownBy(() -> PeerHandshake.readRequest(longer))
         .isInstanceOf(PeerProtocolException.class);
-    ByteBuffer manyConnections = PeerHandshake.request("the-cluster", LEADER, FOLLOWER, 64);
+    ByteBuffer manyConnections = PeerHandshake.request("the-cluster", LEADER, FOLLOWER, UID, 64);
     assertThatThrownBy(() -> PeerHandshake.readRequest(manyConnections))
         .isInstanceOf(PeerProtocolException.class);
   }

@@ -90,6 +90,7 @@ class HeartbeatClientsTest {
         new HeartbeatUpgrade(
             CLUSTER,
             VOTER,
+            atVoter::isMember,
             new HeartbeatReceiver(VOTER, images),
             atVoter,
             crashDetector(atVoter),
@@ -225,7 +226,8 @@ class HeartbeatClientsTest {
     long looks = lookedUp.get();
     try (RawClient second = new RawClient(server.port("PLAINTEXT"))) {
       ByteBuffer greeting = ByteBuffer.allocate(HeartbeatFrame.BYTES_MAX);
-      HeartbeatFrame.writeGreeting(greeting, new HeartbeatFrame.Greeting(VOTER, CLUSTER));
+      HeartbeatFrame.writeGreeting(
+          greeting, new HeartbeatFrame.Greeting(VOTER, CLUSTER, BROKER, UID));
       second.sendBytes(greeting.flip());
       HeartbeatFrame.readWelcome(second.receiveFrame());
       ByteBuffer frame = ByteBuffer.allocate(HeartbeatFrame.BYTES_MAX);
@@ -249,11 +251,12 @@ class HeartbeatClientsTest {
   }
 
   @Test
-  void aBrokerOfAnotherClusterIsRejected() throws Exception {
+  void aMisdirectedBrokerOrAClientInItsNameIsRejected() throws Exception {
     for (HeartbeatFrame.Greeting wrong :
         List.of(
-            new HeartbeatFrame.Greeting(VOTER, "another"),
-            new HeartbeatFrame.Greeting(BROKER, CLUSTER))) {
+            new HeartbeatFrame.Greeting(VOTER, "another", BROKER, UID),
+            new HeartbeatFrame.Greeting(VOTER, CLUSTER, BROKER, UID + 1),
+            new HeartbeatFrame.Greeting(BROKER, CLUSTER, BROKER, UID))) {
       try (RawClient client = new RawClient(server.port("PLAINTEXT"))) {
         ByteBuffer greeting = ByteBuffer.allocate(HeartbeatFrame.BYTES_MAX);
         HeartbeatFrame.writeGreeting(greeting, wrong);
@@ -267,7 +270,8 @@ class HeartbeatClientsTest {
   void anInvalidFrameClosesOnlyItsConnection() throws Exception {
     try (RawClient client = new RawClient(server.port("PLAINTEXT"))) {
       ByteBuffer greeting = ByteBuffer.allocate(HeartbeatFrame.BYTES_MAX);
-      HeartbeatFrame.writeGreeting(greeting, new HeartbeatFrame.Greeting(VOTER, CLUSTER));
+      HeartbeatFrame.writeGreeting(
+          greeting, new HeartbeatFrame.Greeting(VOTER, CLUSTER, BROKER, UID));
       client.sendBytes(greeting.flip());
       HeartbeatFrame.readWelcome(client.receiveFrame());
       client.sendBytes(ByteBuffer.allocate(8).putInt(4).putInt(-1).flip());

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.peer;
 
+import static dev.ritsem.broker.replication.fetch.PeerFixture.MEMBER_UID;
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -165,7 +166,8 @@ class PeerSocketsTest {
   void aBrokerOfAnotherClusterIsRefusedAndLearnsWhy() throws Exception {
     leader(TOPIC);
     try (RawClient client = new RawClient(fixture.server.port("PLAINTEXT"))) {
-      client.sendBytes(framed(PeerHandshake.request("another", PeerFixture.LEADER, FOLLOWER, 0)));
+      client.sendBytes(
+          framed(PeerHandshake.request("another", PeerFixture.LEADER, FOLLOWER, MEMBER_UID, 0)));
       assertThat(PeerHandshake.readResponse(client.receiveFrame()).error())
           .isEqualTo(ErrorCode.INCONSISTENT_CLUSTER_ID);
       assertThat(client.isClosedByServer()).isTrue();
@@ -201,7 +203,9 @@ class PeerSocketsTest {
     // A raw connection in the follower's name takes the place of the link's.
     try (RawClient rival = new RawClient(fixture.server.port("PLAINTEXT"))) {
       rival.sendBytes(
-          framed(PeerHandshake.request(PeerFixture.CLUSTER, PeerFixture.LEADER, FOLLOWER, 0)));
+          framed(
+              PeerHandshake.request(
+                  PeerFixture.CLUSTER, PeerFixture.LEADER, FOLLOWER, MEMBER_UID, 0)));
       assertThat(PeerHandshake.readResponse(rival.receiveFrame()).error())
           .isEqualTo(ErrorCode.NONE);
       await("the link was lost", () -> follower.downs.get() == 1);
@@ -230,11 +234,33 @@ class PeerSocketsTest {
   void aConnectionToAnotherBrokerThanTheOneMeantIsRefused() throws Exception {
     try (RawClient client = new RawClient(fixture.server.port("PLAINTEXT"))) {
       client.sendBytes(
-          framed(PeerHandshake.request(PeerFixture.CLUSTER, new BrokerId(42), FOLLOWER, 0)));
+          framed(
+              PeerHandshake.request(
+                  PeerFixture.CLUSTER, new BrokerId(42), FOLLOWER, MEMBER_UID, 0)));
       assertThat(PeerHandshake.readResponse(client.receiveFrame()).error())
           .isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
       assertThat(client.isClosedByServer()).isTrue();
     }
+  }
+
+  @Test
+  void aClientInTheNameOfAFollowerIsRefusedAndDoesNotDisplaceIt() throws Exception {
+    FilePartition leader = leader(TOPIC);
+    CountingFollower follower = follower(TOPIC);
+    leader.append(1000);
+    await("the follower has everything", () -> follower.logEnd.get() == 1000);
+
+    try (RawClient client = new RawClient(fixture.server.port("PLAINTEXT"))) {
+      client.sendBytes(
+          framed(PeerHandshake.request(PeerFixture.CLUSTER, PeerFixture.LEADER, FOLLOWER, 0, 0)));
+      assertThat(PeerHandshake.readResponse(client.receiveFrame()).error())
+          .isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED);
+      assertThat(client.isClosedByServer()).isTrue();
+    }
+
+    leader.append(1000);
+    await("the follower goes on", () -> follower.logEnd.get() == 2000);
+    assertThat(follower.downs).hasValue(0);
   }
 
   @Test
@@ -252,7 +278,9 @@ class PeerSocketsTest {
             new PeerFixture((topicId, partition) -> null, RequestServices.NONE.with(noAcls));
         RawClient client = new RawClient(guarded.server.port("PLAINTEXT"))) {
       client.sendBytes(
-          framed(PeerHandshake.request(PeerFixture.CLUSTER, PeerFixture.LEADER, FOLLOWER, 0)));
+          framed(
+              PeerHandshake.request(
+                  PeerFixture.CLUSTER, PeerFixture.LEADER, FOLLOWER, MEMBER_UID, 0)));
       assertThat(client.isClosedByServer()).as("without a response").isTrue();
     }
   }
@@ -288,6 +316,7 @@ class PeerSocketsTest {
                   PeerFixture.CLUSTER,
                   PeerFixture.LEADER,
                   new FollowerId(new BrokerId(1000 + random.nextInt(5)), 1),
+                  MEMBER_UID,
                   random.nextInt(3))));
       assertThat(PeerHandshake.readResponse(client.receiveFrame()).error())
           .isEqualTo(ErrorCode.NONE);
@@ -307,7 +336,9 @@ class PeerSocketsTest {
   void anUpgradeCannotOvertakePendingRequests() throws Exception {
     try (RawClient client = new RawClient(fixture.server.port("PLAINTEXT"))) {
       ByteBuffer handshake =
-          framed(PeerHandshake.request(PeerFixture.CLUSTER, PeerFixture.LEADER, FOLLOWER, 0));
+          framed(
+              PeerHandshake.request(
+                  PeerFixture.CLUSTER, PeerFixture.LEADER, FOLLOWER, MEMBER_UID, 0));
       ByteBuffer twice = ByteBuffer.allocate(2 * handshake.remaining());
       client.sendBytes(twice.put(handshake.duplicate()).put(handshake).flip());
       client.awaitClose();

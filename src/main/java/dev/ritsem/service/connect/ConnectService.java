@@ -1,6 +1,7 @@
 package dev.ritsem.service.connect;
 
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.connect.WorkerEndpoints;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
@@ -17,6 +18,10 @@ public final class ConnectService implements Service {
 
   @Override
   public void start(ServiceContext node) {
-    node.serve(PREFIX, () -> ConnectRoutes.of(new ConnectWorkers(node::settings), PREFIX));
+    node.serve(
+        PREFIX,
+        () ->
+            ConnectRoutes.of(
+                new ConnectWorkers(node::settings, new UserMemory(node.memory())), PREFIX));
   }
 }

@@ -2,15 +2,18 @@ package dev.ritsem.service.connect;
 
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.BoundedBody;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.ReadingMemory;
 import dev.ritsem.broker.http.UserLimit;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.connect.WorkerCredentials;
 import dev.ritsem.client.internal.connect.WorkerEndpoints;
+import dev.ritsem.client.internal.connect.WorkerHttp;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -35,8 +38,6 @@ import org.slf4j.LoggerFactory;
 final class ConnectWorkers {
   private static final Logger log = LoggerFactory.getLogger(ConnectWorkers.class);
 
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
   /** A worker itself gives up after 90 s. */
   private static final Duration TIMEOUT = Duration.ofSeconds(95);
 
@@ -48,33 +49,23 @@ final class ConnectWorkers {
   private static final int UNAVAILABLE = 503;
 
   private final Supplier<Settings> settings;
+  private final UserMemory memory;
   private final Duration limit;
   private final UserLimit waiting =
       new UserLimit("requests to Kafka Connect", WAITING_MAX, WAITING_OF_USER_MAX);
 
-  /** The client has threads, so only nodes that need it make one. */
-  private static final class Client {
-    private static final HttpClient HTTP =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .build();
-
-    private Client() {}
-  }
-
   /**
    * @param settings that are in force
    */
-  ConnectWorkers(Supplier<Settings> settings) {
-    this(settings, TIMEOUT);
+  ConnectWorkers(Supplier<Settings> settings, UserMemory memory) {
+    this(settings, memory, TIMEOUT);
   }
 
   /**
    * @param limit for a whole response
    */
-  ConnectWorkers(Supplier<Settings> settings, Duration limit) {
+  ConnectWorkers(Supplier<Settings> settings, UserMemory memory, Duration limit) {
+    this.memory = memory;
     this.settings = settings;
     this.limit = limit;
   }
@@ -95,11 +86,17 @@ final class ConnectWorkers {
               + " add one with: ritsem configs --alter --broker-defaults --add-config"
               + " ritsem.connect.workers=HOST:8083");
     }
-    return waiting.during(user, () -> send(workers, 0, method, path, body));
+    return waiting.during(
+        user, () -> memory.reading(user, held -> send(workers, 0, method, path, body, held)));
   }
 
   private CompletableFuture<HttpReply.Document> send(
-      List<String> workers, int index, HttpMethod method, String path, byte[] body) {
+      List<String> workers,
+      int index,
+      HttpMethod method,
+      String path,
+      byte[] body,
+      ReadingMemory held) {
     if (index == workers.size()) {
       throw new HttpException(
           UNAVAILABLE,
@@ -119,7 +116,8 @@ final class ConnectWorkers {
                 body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
             .build();
     CompletableFuture<HttpResponse<byte[]>> response =
-        Client.HTTP.sendAsync(request, head -> new LimitedBody(RESPONSE_BYTES_MAX));
+        WorkerHttp.CLIENT.sendAsync(
+            request, head -> new BoundedBody(RESPONSE_BYTES_MAX, limit, held::add));
     return response
         .copy()
         // The limit of the request ends with the headers of the response.
@@ -132,7 +130,15 @@ final class ConnectWorkers {
               if (cause instanceof ConnectException
                   || cause instanceof HttpConnectTimeoutException) {
                 // The worker has not got the request.
-                return send(workers, index + 1, method, path, body);
+                return send(workers, index + 1, method, path, body, held);
+              }
+              if (cause instanceof HttpException noMemory) {
+                // Its status promises that the request has had no effect.
+                throw method == HttpMethod.GET
+                    ? noMemory
+                    : new HttpException(
+                        UNAVAILABLE,
+                        "This node has no memory for the response of the Kafka Connect worker. The request may have been applied.");
               }
               log.warn("Kafka Connect at {} does not respond", workers.get(index), failure);
               return CompletableFuture.failedFuture(

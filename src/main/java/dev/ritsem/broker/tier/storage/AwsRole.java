@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier.storage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.base.limit.BoundedBody;
 import dev.ritsem.base.time.Clock;
 import java.io.IOException;
 import java.net.URI;
@@ -9,7 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ final class AwsRole {
   private static final String OF_MACHINES = "http://169.254.169.254";
   private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
 
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -185,7 +187,12 @@ final class AwsRole {
   /** The body of the response; empty if there is nothing at the address. */
   private String send(HttpRequest.Builder request) throws IOException, InterruptedException {
     HttpResponse<String> response =
-        http.send(request.timeout(RESPONSE_LIMIT).build(), BodyHandlers.ofString());
+        http.send(
+            request.timeout(RESPONSE_LIMIT).build(),
+            head ->
+                BodySubscribers.mapping(
+                    new BoundedBody(RESPONSE_BYTES_MAX, RESPONSE_LIMIT),
+                    bytes -> new String(bytes, StandardCharsets.UTF_8)));
     if (response.statusCode() == NOT_FOUND) {
       return "";
     }

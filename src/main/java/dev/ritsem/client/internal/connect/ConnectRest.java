@@ -1,20 +1,22 @@
 package dev.ritsem.client.internal.connect;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.BoundedBody;
 import dev.ritsem.client.internal.diagnostics.ConnectorStatus;
 import dev.ritsem.wire.schema.UntrustedJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +40,11 @@ public final class ConnectRest {
   private static final int CONFLICT = 409;
   private static final int FIRST_ERROR = 400;
 
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  /** A command may list all connectors with their stack traces. */
+  private static final int COMMAND_RESPONSE_BYTES_MAX = 100_000_000;
+
+  /** A node asks about one connector at a time. */
+  private static final int NODE_RESPONSE_BYTES_MAX = 2_000_000;
 
   /** A worker itself gives up after 90 s. */
   private static final Duration TIMEOUT = Duration.ofSeconds(100);
@@ -55,19 +62,44 @@ public final class ConnectRest {
   /** Begins a message that lists all plugins with their files. */
   private static final String NO_CLASS = "Failed to find any class";
 
-  private static final JsonMapper JSON = UntrustedJson.mapper().build();
+  private static final JsonMapper JSON =
+      JsonMapper.builder(
+              UntrustedJson.factory()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxTokenCount(UntrustedJson.VALUE_TOKENS_MAX)
+                          .build())
+                  .build())
+          .build();
 
   private final URI url;
   private final @Nullable WorkerCredentials credentials;
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+  private final int responseBytesMax;
+  private final LongConsumer memory;
 
   /**
    * @param url such as {@code http://127.0.0.1:8083}
    * @param credentials null for a worker that needs none
    */
   public ConnectRest(URI url, @Nullable WorkerCredentials credentials) {
+    this(url, credentials, COMMAND_RESPONSE_BYTES_MAX, bytes -> {});
+  }
+
+  private ConnectRest(
+      URI url, @Nullable WorkerCredentials credentials, int responseBytesMax, LongConsumer memory) {
     this.credentials = credentials;
     this.url = url;
+    this.responseBytesMax = responseBytesMax;
+    this.memory = memory;
+  }
+
+  /**
+   * The same worker for a request to a node.
+   *
+   * @param charged with the responses as they arrive; throws to refuse one
+   */
+  public ConnectRest charging(LongConsumer charged) {
+    return new ConnectRest(url, credentials, NODE_RESPONSE_BYTES_MAX, charged);
   }
 
   /**
@@ -251,7 +283,7 @@ public final class ConnectRest {
     if (credentials != null) {
       credentials.authorize(request);
     }
-    return http.send(
+    return WorkerHttp.CLIENT.send(
         request
             .timeout(timeout)
             .header("Content-Type", "application/json")
@@ -259,13 +291,18 @@ public final class ConnectRest {
                 method,
                 body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString()))
             .build(),
-        BodyHandlers.ofString());
+        head ->
+            BodySubscribers.mapping(
+                new BoundedBody(responseBytesMax, timeout, memory),
+                bytes -> new String(bytes, StandardCharsets.UTF_8)));
   }
 
   /** Null if it is something else, such as a page of another server. */
-  private static @Nullable JsonNode parse(String text) {
+  private static @Nullable JsonNode parse(String text) throws StreamConstraintsException {
     try {
       return text.isEmpty() ? MissingNode.getInstance() : JSON.readTree(text);
+    } catch (StreamConstraintsException tooLarge) {
+      throw tooLarge;
     } catch (JsonProcessingException e) {
       return null;
     }

@@ -12,16 +12,19 @@ import java.util.regex.Pattern;
 /** The node settings that name the Kafka Connect workers and their password. */
 public final class WorkerEndpoints {
   private static final Pattern ADDRESS =
-      Pattern.compile("([\\w.-]+|\\[[\\da-fA-F:.]+]):([1-9]\\d{0,4})");
+      Pattern.compile("([\\w.-]{1,255}|\\[[\\da-fA-F:.]{1,45}]):([1-9]\\d{0,4})");
 
   private static final int PORT_MAX = 65_535;
+
+  /** A request may try each. One is enough, because it responds for all of its cluster. */
+  private static final int WORKERS_MAX = 20;
 
   public static final Setting<List<String>> WORKERS =
       Setting.ofList("ritsem.connect.workers", List.of())
           .dynamic()
           .rule(
-              "addresses of the form host:port",
-              all -> all.stream().allMatch(WorkerEndpoints::isAddress))
+              "up to " + WORKERS_MAX + " addresses of the form host:port",
+              all -> all.size() <= WORKERS_MAX && all.stream().allMatch(WorkerEndpoints::isAddress))
           .documentation(
               "The workers of a Kafka Connect cluster. Nodes proxy its REST API at /connect for"
                   + " users with the Describe or Alter ACL on the cluster. Each request goes to"

@@ -6,12 +6,14 @@ import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.connect.ConnectRest;
 import dev.ritsem.client.internal.connect.ConnectRestException;
 import dev.ritsem.client.internal.connect.Secrets;
 import dev.ritsem.client.internal.diagnostics.ConnectorStatus;
 import dev.ritsem.client.internal.diagnostics.Connectors;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import dev.ritsem.service.console.action.ConsoleActions.Parts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
@@ -39,6 +41,9 @@ final class ConnectorActions {
   private static final int UNAVAILABLE = 503;
   private static final String CONNECTOR = "/api/connectors/{connector}";
 
+  /** A longer setting is hidden, because the search for secrets can take quadratic time. */
+  private static final int SHOWN_CHARS_MAX = 10_000;
+
   private ConnectorActions() {}
 
   private interface WorkerRequest<T> {
@@ -50,9 +55,11 @@ final class ConnectorActions {
         throws IOException, InterruptedException;
   }
 
-  private record ConnectorSetting(String name, @Nullable String value, boolean sensitive) {
+  record ConnectorSetting(String name, @Nullable String value, boolean sensitive) {
     static ConnectorSetting of(Map.Entry<String, String> setting) {
-      boolean isSecret = Secrets.isSecret(setting.getKey(), setting.getValue());
+      boolean isSecret =
+          setting.getValue().length() > SHOWN_CHARS_MAX
+              || Secrets.isSecret(setting.getKey(), setting.getValue());
       return new ConnectorSetting(setting.getKey(), isSecret ? null : setting.getValue(), isSecret);
     }
   }
@@ -198,10 +205,19 @@ final class ConnectorActions {
    */
   private static <T> CompletionStage<T> atWorker(
       UserCluster cluster, String alternative, WorkerRequest<T> request) {
-    return interruptibly(
-            () -> send(cluster.parts().connectWorkers().get(), alternative, request),
-            cluster.parts().connectThreads())
-        .orTimeout(WORKER_S_MAX, TimeUnit.SECONDS);
+    Parts parts = cluster.parts();
+    return new UserMemory(parts.node().memory())
+        .reading(
+            cluster.user().account(),
+            held ->
+                interruptibly(
+                        () ->
+                            send(
+                                parts.connectWorkers().get(),
+                                alternative,
+                                worker -> request.send(worker.charging(held::add))),
+                        parts.connectThreads())
+                    .orTimeout(WORKER_S_MAX, TimeUnit.SECONDS));
   }
 
   /** Like {@code supplyAsync}, but interrupts the work when the returned future times out. */
@@ -233,7 +249,7 @@ final class ConnectorActions {
       } catch (IOException e) {
         throw new HttpException(
             UNAVAILABLE,
-            "The connection to the Kafka Connect worker was lost. A change may still have been applied, so check before you retry.");
+            "The connection to the Kafka Connect worker was lost, or its response was too large. A change may still have been applied, so check before you retry.");
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new HttpException(UNAVAILABLE, "The node is shutting down.");

@@ -7,12 +7,20 @@ import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.diagnostics.Connectors;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class ConnectorActionsTest {
+  @Test
+  void aLongSettingIsHiddenWithoutASearch() {
+    assertThat(
+            ConnectorActions.ConnectorSetting.of(Map.entry("query", "://:".repeat(2_501))).value())
+        .isNull();
+  }
+
   private final List<Runnable> queue = new ArrayList<>();
 
   @Test

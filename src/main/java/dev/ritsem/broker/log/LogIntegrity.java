@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -440,21 +441,26 @@ public final class LogIntegrity {
   /**
    * Reads for the repair of another replica: from the log, or else like {@link #readSetAside}.
    * Blocks.
+   *
+   * @param mayCopy gets the size of the batches before they take memory; if it refuses, the result
+   *     has no bytes
    */
-  public ByteBuffer readForRepair(long offset, int maxBytes) {
+  public ByteBuffer readForRepair(long offset, int maxBytes, IntPredicate mayCopy) {
     PublishedView view = log.published();
     // Also fresh records are verified: the reader may give up its own for these.
     view.readAhead(offset, maxBytes);
     if (offset < view.localLogStartOffset()
         || offset >= view.logEndOffset()
         || damage().stream().anyMatch(range -> range.from() <= offset && offset < range.to())) {
-      return readSetAside(offset, maxBytes);
+      return readSetAside(offset, maxBytes, mayCopy);
     }
     RecordsSlice records =
         view.read(offset, maxBytes, true, view.logEndOffset(), /* isForRepair= */ true).records();
     try {
       // A removed file goes with the process.
-      return view.isOnDisk(view.floor(offset)) ? records.toByteBuffer() : ByteBuffer.allocate(0);
+      return view.isOnDisk(view.floor(offset)) && mayCopy.test(records.sizeInBytes())
+          ? records.toByteBuffer()
+          : ByteBuffer.allocate(0);
     } catch (IOException e) {
       throw new LogIoException("read", log.directory(), e);
     } finally {
@@ -470,8 +476,12 @@ public final class LogIntegrity {
    * @return whole batches from the one with the offset on; no bytes if there are none
    */
   public ByteBuffer readSetAside(long offset, int maxBytes) {
+    return readSetAside(offset, maxBytes, bytes -> true);
+  }
+
+  private ByteBuffer readSetAside(long offset, int maxBytes, IntPredicate mayCopy) {
     try {
-      return setAside.read(offset, log.published().epochAt(offset), maxBytes);
+      return setAside.read(offset, log.published().epochAt(offset), maxBytes, mayCopy);
     } catch (IOException e) {
       throw new LogIoException("read the records set aside from", log.directory(), e);
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -187,10 +188,11 @@ public final class SetAsideRecords {
    *
    * @param leaderEpoch the one that the log has at the offset. A file that agrees is preferred
    * @param maxBytes the first batch may exceed it
+   * @param mayCopy gets the size of the batches before they take memory, and may refuse them
    * @return no bytes if no file has the offset
    */
-  public synchronized ByteBuffer read(long offset, int leaderEpoch, int maxBytes)
-      throws IOException {
+  public synchronized ByteBuffer read(
+      long offset, int leaderEpoch, int maxBytes, IntPredicate mayCopy) throws IOException {
     if (!hasFoundAll) {
       hasFoundAll = findCutFiles();
     }
@@ -198,11 +200,13 @@ public final class SetAsideRecords {
         readFirst(
             run -> run.firstEpoch() <= leaderEpoch && leaderEpoch <= run.lastEpoch(),
             offset,
-            maxBytes);
-    return agreeing.hasRemaining() ? agreeing : readFirst(run -> true, offset, maxBytes);
+            maxBytes,
+            mayCopy);
+    return agreeing.hasRemaining() ? agreeing : readFirst(run -> true, offset, maxBytes, mayCopy);
   }
 
-  private ByteBuffer readFirst(Predicate<BatchRun> wanted, long offset, int maxBytes)
+  private ByteBuffer readFirst(
+      Predicate<BatchRun> wanted, long offset, int maxBytes, IntPredicate mayCopy)
       throws IOException {
     for (Map.Entry<Path, List<BatchRun>> file : cutFiles.entrySet()) {
       for (BatchRun run : file.getValue()) {
@@ -211,7 +215,7 @@ public final class SetAsideRecords {
             && wanted.test(run)
             && disk.exists(file.getKey())) {
           try {
-            return read(file.getKey(), run, offset, maxBytes);
+            return read(file.getKey(), run, offset, maxBytes, mayCopy);
           } catch (IOException e) {
             skipUnreadable(file.getKey(), e);
           }
@@ -221,7 +225,8 @@ public final class SetAsideRecords {
     return ByteBuffer.allocate(0);
   }
 
-  private ByteBuffer read(Path path, BatchRun run, long offset, int maxBytes) throws IOException {
+  private ByteBuffer read(Path path, BatchRun run, long offset, int maxBytes, IntPredicate mayCopy)
+      throws IOException {
     try (DiskFile file = disk.openForReading(path)) {
       BatchScanner batches = SegmentLookup.scanner(file, run.position(), run.endPosition());
       int start = run.position();
@@ -229,6 +234,9 @@ public final class SetAsideRecords {
       while (batches.next() && (end == start || batches.endPosition() - start <= maxBytes)) {
         end = batches.endPosition();
         start = batches.batch().nextOffset() <= offset ? end : start;
+      }
+      if (!mayCopy.test(end - start)) {
+        return ByteBuffer.allocate(0);
       }
       ByteBuffer bytes = ByteBuffer.allocate(end - start);
       file.read(bytes, start);

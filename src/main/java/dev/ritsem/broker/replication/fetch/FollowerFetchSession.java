@@ -238,7 +238,16 @@ public final class FollowerFetchSession {
     if (pending.isUnconfirmed && !(answer instanceof FollowerFetchResponse.Refused)) {
       releasePlace(pending);
     }
+    chargeExtra(pending, partition.extraBytes());
     return answer;
+  }
+
+  private void chargeExtra(PendingFollowerFetch pending, int bytes) {
+    int more = bytes - pending.extraBytes;
+    if (more != 0) {
+      pending.extraBytes = bytes;
+      outbound.charge(more);
+    }
   }
 
   private void remove(PendingFollowerFetch pending) {
@@ -250,6 +259,7 @@ public final class FollowerFetchSession {
 
   private void releaseMemory(PendingFollowerFetch pending) {
     releasePlace(pending);
+    chargeExtra(pending, 0);
     if (isCharged(pending.key)) {
       outbound.charge(-pending.key.kind().heldBytes);
     }

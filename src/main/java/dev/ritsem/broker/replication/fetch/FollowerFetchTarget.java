@@ -30,6 +30,13 @@ public interface FollowerFetchTarget {
    */
   FollowerFetchResponse answer(FollowerId follower, FollowerFetchRequest fetch, int maxBytes);
 
+  /**
+   * What the request takes beyond the usual memory of its kind. Only an {@link #answer} changes it.
+   */
+  default int extraBytes() {
+    return 0;
+  }
+
   /** Records of an {@link #answer} go to the follower. Not every answer is sent. */
   default void sent(int bytes) {}
 

@@ -91,6 +91,9 @@ final class PendingFollowerFetch {
   /** Whether it holds a place of {@link FollowerFetchTargets#reserveUnconfirmed}. */
   boolean isUnconfirmed;
 
+  /** What is charged for {@link FollowerFetchTarget#extraBytes}. */
+  int extraBytes;
+
   /** What the follower knows. */
   private long sentHighWatermark;
 

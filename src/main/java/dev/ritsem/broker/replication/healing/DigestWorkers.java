@@ -1,6 +1,7 @@
 package dev.ritsem.broker.replication.healing;
 
 import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -10,6 +11,7 @@ import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.MemoryArea;
+import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.log.DigestReading;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogSettings;
@@ -23,25 +25,23 @@ import dev.ritsem.broker.replication.replica.IdleState;
 import dev.ritsem.broker.replication.replica.LogWorkers;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaStatus;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Computes the digests that this broker and others request of its replicas, a few at a time for
- * each {@link Occasion}. Each broker has at most one request per partition, which bounds the
- * queues.
+ * each {@link Occasion}. Each connection has at most one request per partition, and one that is
+ * withdrawn or replaced leaves its queue, which bounds the queues.
  *
  * <p>A log is not compacted once its reading has begun. The slow readings of a scrub therefore
  * begin only when they leave the queue. All others begin at once, so that no compaction makes them
@@ -79,10 +79,23 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   private record Ended(Compute job, @Nullable LogDigest digest, @Nullable Throwable fault)
       implements Command, DeadLetterSuppression {}
 
+  private record Opened(TopicIdPartition id) implements Command, DeadLetterSuppression {}
+
+  /** The reply of a job is complete, so it must not wait any longer. */
+  private record Settled(Compute job) implements Command, DeadLetterSuppression {}
+
+  /**
+   * @param reading null if it begins when the job leaves the queue
+   */
+  private record Waiting(Compute job, ReplicaHandle replica, @Nullable DigestReading reading) {}
+
   /** The work of one occasion. */
   private static final class Queue {
     final LogWorkers workers;
-    final Deque<Runnable> waiting = new ArrayDeque<>();
+
+    /** By their reply. */
+    final Map<CompletableFuture<?>, Waiting> waiting = Shrinking.linkedMap();
+
     int running;
 
     Queue(LogWorkers workers) {
@@ -93,6 +106,9 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   private final SelfHealing.Parts parts;
   private final Consumer<TopicIdPartition> onComputed;
   private final Map<Occasion, Queue> queues = new EnumMap<>(Occasion.class);
+
+  /** The jobs that wait for the start of an idle replica, by their reply. */
+  private final Map<TopicIdPartition, Map<CompletableFuture<?>, Compute>> opening = Shrinking.map();
 
   private DigestWorkers(
       ActorContext<Command> context,
@@ -113,6 +129,8 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     return newReceiveBuilder()
         .onMessage(Compute.class, this::onCompute)
         .onMessage(FilesChecked.class, this::onFilesChecked)
+        .onMessage(Opened.class, this::onOpened)
+        .onMessage(Settled.class, this::onSettled)
         .onMessage(Begun.class, this::onBegun)
         .onMessage(Ended.class, this::onEnded)
         .build();
@@ -132,7 +150,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
       // Nothing was written while it was away, and a rolling restart must not open every log.
       job.reply().complete(Optional.of(LogDigest.IDLE));
     } else if (idle != null) {
-      getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> job);
+      awaitOpen(job, idle);
     } else if (replica.status().leaderEpoch().value() != job.leaderEpoch()) {
       job.reply().complete(Optional.empty());
     } else if (scope.equals(DigestScope.NOTHING)
@@ -141,12 +159,46 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     } else if (scope.equals(DigestScope.NOTHING)) {
       job.reply().complete(offer(replica, job.request().occasion()));
     } else if (job.request().occasion() == Occasion.SCRUB) {
-      enqueue(job, replica, () -> begin(job, replica));
+      enqueue(new Waiting(job, replica, null));
     } else {
       getContext()
           .pipeToSelf(
               begin(job, replica),
               (begun, fault) -> new Begun(job, replica, begun == null ? null : begun.orElse(null)));
+    }
+    return this;
+  }
+
+  private void awaitOpen(Compute job, IdleState idle) {
+    TopicIdPartition id = job.id();
+    if (!opening.containsKey(id)) {
+      getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> new Opened(id));
+    }
+    opening.computeIfAbsent(id, first -> new LinkedHashMap<>()).put(job.reply(), job);
+    watch(job);
+  }
+
+  private Behavior<Command> onOpened(Opened opened) {
+    Objects.requireNonNull(opening.remove(opened.id())).values().forEach(this::onCompute);
+    return this;
+  }
+
+  private void watch(Compute job) {
+    ActorRef<Command> self = getContext().getSelf();
+    Callbacks.onSuccess(job.reply(), () -> self.tell(new Settled(job)));
+  }
+
+  private Behavior<Command> onSettled(Settled settled) {
+    Compute job = settled.job();
+    Map<CompletableFuture<?>, Compute> awaitingStart = opening.get(job.id());
+    if (awaitingStart != null) {
+      awaitingStart.remove(job.reply());
+    }
+    Queue queue = queues.get(job.request().occasion());
+    Waiting withdrawn = queue == null ? null : queue.waiting.remove(job.reply());
+    if (withdrawn != null && withdrawn.reading() != null) {
+      withdrawn.reading().abandon();
+      onComputed.accept(job.id());
     }
     return this;
   }
@@ -219,17 +271,16 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     if (reading == null) {
       job.reply().complete(Optional.empty());
     } else {
-      enqueue(job, begun.replica(), () -> CompletableFuture.completedStage(Optional.of(reading)));
+      enqueue(new Waiting(job, begun.replica(), reading));
     }
     return this;
   }
 
-  private void enqueue(
-      Compute job,
-      ReplicaHandle replica,
-      Supplier<CompletionStage<Optional<DigestReading>>> reading) {
+  private void enqueue(Waiting waiting) {
+    Compute job = waiting.job();
     Queue queue = queues.computeIfAbsent(job.request().occasion(), this::newQueue);
-    queue.waiting.add(() -> await(job, queue.workers.start(replica, reading.get())));
+    queue.waiting.put(job.reply(), waiting);
+    watch(job);
     startWaiting(job.request().occasion(), queue);
   }
 
@@ -245,10 +296,16 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
                     : Double.MAX_VALUE));
   }
 
-  private static void startWaiting(Occasion occasion, Queue queue) {
+  private void startWaiting(Occasion occasion, Queue queue) {
     while (queue.running < occasion.runningMax() && !queue.waiting.isEmpty()) {
       queue.running++;
-      queue.waiting.remove().run();
+      Waiting next = queue.waiting.values().iterator().next();
+      queue.waiting.remove(next.job().reply());
+      CompletionStage<Optional<DigestReading>> reading =
+          next.reading() == null
+              ? begin(next.job(), next.replica())
+              : CompletableFuture.completedStage(Optional.of(next.reading()));
+      await(next.job(), queue.workers.start(next.replica(), reading));
     }
   }
 

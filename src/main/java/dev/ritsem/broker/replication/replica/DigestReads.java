@@ -1,6 +1,7 @@
 package dev.ritsem.broker.replication.replica;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Waiter;
 import dev.ritsem.broker.log.digest.LogDigest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DigestReads implements FollowerFetchTarget {
   private final ReplicaHandle partition;
+
+  /** Not callbacks of the digest: those of repeated requests would stay until it is done. */
+  private final ProgressWaiters waiters = new ProgressWaiters();
 
   private @Nullable FollowerFetchRequest request;
   private CompletableFuture<Optional<LogDigest>> digest = new CompletableFuture<>();
@@ -42,6 +46,7 @@ final class DigestReads implements FollowerFetchTarget {
           partition
               .comparer()
               .digest(partition.id(), fetch.leaderEpoch(), Objects.requireNonNull(fetch.digest()));
+      Callbacks.onSuccess(digest, waiters::fireNews);
     }
     if (!digest.isDone()) {
       return new FollowerFetchResponse.Records(
@@ -60,8 +65,7 @@ final class DigestReads implements FollowerFetchTarget {
 
   @Override
   public Waiter awaitAppend(FollowerFetchRequest fetch, Runnable listener) {
-    CompletableFuture<Void> notified = digest.thenRun(listener);
-    return () -> notified.cancel(false);
+    return waiters.register(digest::isDone, listener);
   }
 
   @Override

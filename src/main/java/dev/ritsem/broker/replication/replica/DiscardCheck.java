@@ -5,7 +5,6 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.LogWork;
 import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.log.repair.LogVerification;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,22 +25,22 @@ final class DiscardCheck {
   private final Log log;
   private final OffsetRange offsets;
   private final LogVerification verification;
-  private final Executor reads;
+  private final PeerReads reads;
+  private final Runnable nextStep = this::step;
+  private volatile boolean isCancelled;
   private volatile State state = State.RUNNING;
 
-  private DiscardCheck(Log log, OffsetRange offsets, Executor reads) {
+  private DiscardCheck(Log log, OffsetRange offsets, PeerReads reads) {
     this.log = log;
     this.offsets = offsets;
     this.verification = LogVerification.from(log, offsets.from(), bytes -> {});
     this.reads = reads;
   }
 
-  /**
-   * @param reads may block; gets one short task at a time
-   */
-  static DiscardCheck begin(Log log, OffsetRange offsets, Executor reads) {
+  /** Reads in short steps, one at a time. */
+  static DiscardCheck begin(Log log, OffsetRange offsets, PeerReads reads) {
     DiscardCheck check = new DiscardCheck(log, offsets, reads);
-    reads.execute(check::step);
+    reads.add(check.nextStep);
     return check;
   }
 
@@ -58,6 +57,12 @@ final class DiscardCheck {
     return state == State.DONE;
   }
 
+  /** Nobody needs the result any more. */
+  void cancel() {
+    isCancelled = true;
+    reads.withdraw(nextStep);
+  }
+
   private void step() {
     State next = State.FAILED;
     try {
@@ -67,8 +72,8 @@ final class DiscardCheck {
     } finally {
       state = next;
     }
-    if (next == State.RUNNING) {
-      reads.execute(this::step);
+    if (next == State.RUNNING && !isCancelled) {
+      reads.add(nextStep);
     }
   }
 

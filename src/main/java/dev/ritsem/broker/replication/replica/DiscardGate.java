@@ -8,14 +8,14 @@ import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds back the responses that make a follower give up records which may be committed, for as long
  * as the leader may need them for a repair. Thread-safe.
  */
 final class DiscardGate {
-  private final Executor reads;
+  private final PeerReads reads;
 
   /** For each follower that waits for such a response; usually empty. */
   private final Map<BrokerId, DiscardCheck> checks = new ConcurrentHashMap<>(2);
@@ -23,10 +23,7 @@ final class DiscardGate {
   /** The mark under which each follower was last told to copy the log. */
   private final Map<BrokerId, PurgeMark> copies = new ConcurrentHashMap<>(2);
 
-  /**
-   * @param reads may block
-   */
-  DiscardGate(Executor reads) {
+  DiscardGate(PeerReads reads) {
     this.reads = reads;
   }
 
@@ -39,7 +36,7 @@ final class DiscardGate {
     if (response instanceof FollowerFetchResponse.Purged) {
       return mayStartOver(follower, log, request);
     }
-    checks.remove(follower);
+    cancel(checks.remove(follower));
     return true;
   }
 
@@ -49,13 +46,19 @@ final class DiscardGate {
   }
 
   void forget(BrokerId follower) {
-    checks.remove(follower);
+    cancel(checks.remove(follower));
     copies.remove(follower);
   }
 
   void forgetAll() {
-    checks.clear();
+    checks.keySet().forEach(this::forget);
     copies.clear();
+  }
+
+  private static void cancel(@Nullable DiscardCheck check) {
+    if (check != null) {
+      check.cancel();
+    }
   }
 
   private boolean mayStartOver(BrokerId follower, Log log, FollowerFetchRequest request) {
@@ -76,7 +79,7 @@ final class DiscardGate {
     OffsetRange offsets = new OffsetRange(fromOffset, toOffset);
     DiscardCheck check = checks.get(follower);
     if (check == null || !check.covers(log, offsets)) {
-      checks.put(follower, DiscardCheck.begin(log, offsets, reads));
+      cancel(checks.put(follower, DiscardCheck.begin(log, offsets, reads)));
       return false;
     }
     return check.isDone() && log.integrity().damage().isEmpty();

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,17 +42,25 @@ public final class FetchResponder implements FollowerFetchTarget {
   /** The last prefetched range for each follower; usually empty. */
   private final Map<BrokerId, ReadAhead> readAheads = new ConcurrentHashMap<>(2);
 
+  private final PeerReads reads;
   private final DiscardGate discards;
 
-  private static final class ReadAhead {
+  private static final class ReadAhead implements Runnable {
     private final long offset;
+    private final Consumer<ReadAhead> read;
     private volatile boolean done;
 
     /** Set before {@link #done}, if the follower does not need the records before that. */
     private volatile @Nullable RemoteStart start;
 
-    ReadAhead(long offset) {
+    ReadAhead(long offset, Consumer<ReadAhead> read) {
       this.offset = offset;
+      this.read = read;
+    }
+
+    @Override
+    public void run() {
+      read.accept(this);
     }
   }
 
@@ -60,7 +68,8 @@ public final class FetchResponder implements FollowerFetchTarget {
 
   FetchResponder(ReplicaHandle partition) {
     this.partition = partition;
-    this.discards = new DiscardGate(task -> reads().execute(task));
+    this.reads = PeerReads.of(partition);
+    this.discards = new DiscardGate(reads);
   }
 
   @Override
@@ -94,9 +103,9 @@ public final class FetchResponder implements FollowerFetchTarget {
       if (maxBytes > 0 && beginsAfterCopied(view, request)) {
         return restart(follower.id(), log, request);
       }
-      boolean reads =
+      boolean mayRead =
           maxBytes > 0 && isInMemory(follower.id(), view, request.fetchOffset(), maxBytes);
-      FollowerFetchResponse answer = LeaderResponse.to(request, view, reads ? maxBytes : 0);
+      FollowerFetchResponse answer = LeaderResponse.to(request, view, mayRead ? maxBytes : 0);
       if (!discards.allows(follower.id(), log, request, answer)) {
         return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
       }
@@ -113,7 +122,7 @@ public final class FetchResponder implements FollowerFetchTarget {
       return answer;
     } catch (LogIoException | WireException e) {
       // The segment was deleted since the view was taken, or is damaged, which its repair reports.
-      readAheads.remove(follower.id());
+      forgetReadAhead(follower.id());
       if (e instanceof LogIoException) {
         logger.warn("{}: cannot read records for a follower", partition.id().topicPartition(), e);
       }
@@ -214,14 +223,25 @@ public final class FetchResponder implements FollowerFetchTarget {
     if (!view.mayBlock(offset)) {
       return true;
     }
-    ReadAhead next = new ReadAhead(offset);
-    readAheads.put(follower, next);
-    reads().execute(() -> readAhead(next, view, maxBytes));
+    begin(follower, new ReadAhead(offset, next -> readAhead(next, view, maxBytes)));
     return false;
   }
 
-  private Executor reads() {
-    return partition.home().reads(partition.id().topic());
+  private void begin(BrokerId follower, ReadAhead next) {
+    ReadAhead replaced = readAheads.put(follower, next);
+    if (replaced != null) {
+      // Its waiters are woken by the end of the next one.
+      reads.withdraw(replaced);
+    }
+    reads.add(next);
+  }
+
+  private void forgetReadAhead(BrokerId follower) {
+    ReadAhead forgotten = readAheads.remove(follower);
+    if (forgotten != null && reads.withdraw(forgotten)) {
+      // Another follower may wait for the same offset.
+      partition.waiters().fireNews();
+    }
   }
 
   /** Whether the remote storage has the records that the follower lacks (KIP-405, KIP-1023). */
@@ -236,9 +256,7 @@ public final class FetchResponder implements FollowerFetchTarget {
   private FollowerFetchResponse restart(BrokerId follower, Log log, FollowerFetchRequest request) {
     ReadAhead begun = readAheads.get(follower);
     if (begun == null || begun.offset != request.fetchOffset()) {
-      ReadAhead next = new ReadAhead(request.fetchOffset());
-      readAheads.put(follower, next);
-      reads().execute(() -> prepareStart(next, log));
+      begin(follower, new ReadAhead(request.fetchOffset(), next -> prepareStart(next, log)));
       return LeaderResponse.to(request, log.view(), 0);
     }
     if (!begun.done) {
@@ -357,7 +375,7 @@ public final class FetchResponder implements FollowerFetchTarget {
   @Override
   public void linkLost(FollowerId follower) {
     reported.remove(follower.id());
-    readAheads.remove(follower.id());
+    forgetReadAhead(follower.id());
     discards.forget(follower.id());
     ReplicaStatus status = partition.status();
     // Invented followers must not fill the owner's mailbox.
@@ -368,7 +386,7 @@ public final class FetchResponder implements FollowerFetchTarget {
 
   @Override
   public FollowerFetchTarget forRepair() {
-    return new RepairReads(partition);
+    return new RepairReads(partition, reads);
   }
 
   @Override

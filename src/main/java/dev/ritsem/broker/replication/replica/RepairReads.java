@@ -10,8 +10,6 @@ import dev.ritsem.broker.replication.fetch.FollowerId;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
 import dev.ritsem.wire.record.RecordsSlice;
 import java.nio.ByteBuffer;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,18 +19,66 @@ import org.slf4j.LoggerFactory;
  * whose logs are all damaged, or that has no leader, is repaired too. The records are verified and
  * read on another thread while the request waits. The requester checks that they belong to its
  * history.
+ *
+ * <p>A first batch that is larger than {@link #REPAIR_BYTES_MAX} is only measured at first, and
+ * copied once the connection is charged for it.
  */
 final class RepairReads implements FollowerFetchTarget {
   private static final Logger logger = LoggerFactory.getLogger(RepairReads.class);
 
   private final ReplicaHandle partition;
 
-  // Used on the connection's thread. A request that replaces another one waits for its read.
-  private long offset;
-  private @Nullable CompletableFuture<ByteBuffer> read;
+  private final PeerReads reads;
+  private final ProgressWaiters waiters = new ProgressWaiters();
 
-  RepairReads(ReplicaHandle partition) {
+  // Used on the connection's thread.
+  private @Nullable Read read;
+  private int allowedBytes = REPAIR_BYTES_MAX;
+
+  private final class Read implements Runnable {
+    private final long offset;
+    private final int maxBytes;
+    private final int copiedBytesMax = allowedBytes;
+
+    /** The size of a first batch that was too large to copy, or 0. Set before {@link #batches}. */
+    private volatile int neededBytes;
+
+    /** Null until the read has ended. */
+    private volatile @Nullable ByteBuffer batches;
+
+    Read(FollowerFetchRequest fetch) {
+      this.offset = fetch.fetchOffset();
+      this.maxBytes = Math.min(REPAIR_BYTES_MAX, fetch.maxBytes());
+    }
+
+    @Override
+    public void run() {
+      ByteBuffer found = ByteBuffer.allocate(0);
+      try {
+        Log log = partition.log();
+        if (log != null) {
+          found = log.integrity().readForRepair(offset, maxBytes, this::mayCopy);
+        }
+      } catch (RuntimeException e) {
+        logger.debug(
+            "{}: cannot read offset {} for a repair", partition.id().topicPartition(), offset, e);
+      } finally {
+        batches = found;
+        waiters.fireNews();
+      }
+    }
+
+    private boolean mayCopy(int bytes) {
+      if (bytes > copiedBytesMax) {
+        neededBytes = bytes;
+      }
+      return neededBytes == 0;
+    }
+  }
+
+  RepairReads(ReplicaHandle partition, PeerReads reads) {
     this.partition = partition;
+    this.reads = reads;
   }
 
   @Override
@@ -43,16 +89,18 @@ final class RepairReads implements FollowerFetchTarget {
   @Override
   public FollowerFetchResponse answer(
       FollowerId follower, FollowerFetchRequest fetch, int maxBytes) {
-    CompletableFuture<ByteBuffer> begun = read;
-    if (begun == null || (begun.isDone() && offset != fetch.fetchOffset())) {
-      offset = fetch.fetchOffset();
-      read = begin(offset, Math.min(REPAIR_BYTES_MAX, fetch.maxBytes()));
+    Read begun = read;
+    if (begun == null || begun.offset != fetch.fetchOffset()) {
+      return begin(follower, fetch);
+    }
+    ByteBuffer batches = begun.batches;
+    if (batches == null || maxBytes == 0) {
       return records(fetch, RecordsSlice.EMPTY);
     }
-    if (!begun.isDone() || maxBytes == 0) {
-      return records(fetch, RecordsSlice.EMPTY);
+    if (begun.neededBytes > 0) {
+      allowedBytes = begun.neededBytes;
+      return begin(follower, fetch);
     }
-    ByteBuffer batches = begun.getNow(ByteBuffer.allocate(0));
     return batches.hasRemaining()
         ? records(fetch, new MemoryRecordsSlice(batches))
         : new FollowerFetchResponse.Refused(
@@ -67,35 +115,22 @@ final class RepairReads implements FollowerFetchTarget {
         fetch.topicId(), fetch.partition(), 0, 0, 0, 0, records);
   }
 
-  private CompletableFuture<ByteBuffer> begin(long from, int maxBytes) {
-    IdleState idle = partition.idle();
-    CompletableFuture<Void> opened =
-        idle == null || idle.log().isUnwritten()
-            ? CompletableFuture.completedFuture(null)
-            : idle.whenOpen();
-    return opened
-        .thenApplyAsync(
-            open -> read(from, maxBytes), partition.home().reads(partition.id().topic()))
-        .exceptionally(
-            failure -> {
-              logger.debug(
-                  "{}: cannot read offset {} for a repair",
-                  partition.id().topicPartition(),
-                  from,
-                  failure);
-              return ByteBuffer.allocate(0);
-            });
+  private FollowerFetchResponse begin(FollowerId follower, FollowerFetchRequest fetch) {
+    linkLost(follower);
+    read = new Read(fetch);
+    reads.add(read);
+    return records(fetch, RecordsSlice.EMPTY);
   }
 
-  private ByteBuffer read(long from, int maxBytes) {
-    Log log = partition.log();
-    return log == null ? ByteBuffer.allocate(0) : log.integrity().readForRepair(from, maxBytes);
+  @Override
+  public int extraBytes() {
+    return allowedBytes - REPAIR_BYTES_MAX;
   }
 
   @Override
   public Waiter awaitAppend(FollowerFetchRequest fetch, Runnable listener) {
-    CompletableFuture<Void> notified = Objects.requireNonNull(read).thenRun(listener);
-    return () -> notified.cancel(false);
+    Read awaited = read;
+    return waiters.register(() -> awaited != null && awaited.batches != null, listener);
   }
 
   @Override
@@ -110,6 +145,9 @@ final class RepairReads implements FollowerFetchTarget {
 
   @Override
   public void linkLost(FollowerId follower) {
-    read = null;
+    if (read != null) {
+      reads.withdraw(read);
+      read = null;
+    }
   }
 }

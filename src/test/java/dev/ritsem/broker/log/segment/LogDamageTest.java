@@ -141,17 +141,19 @@ class LogDamageTest extends TwinLogFixture {
     log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
     disk.corrupt(segments().get(segments().size() - 1), RecordBatch.HEADER_BYTES);
 
-    assertThat(log.integrity().readForRepair(RECORDS, 1).hasRemaining()).isFalse();
+    assertThat(log.integrity().readForRepair(RECORDS, 1, bytes -> true).hasRemaining()).isFalse();
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS, RECORDS + 1));
   }
 
   @Test
   void aRemovedFileIsNoSourceForARepairAlthoughItIsStillOpen() {
-    assertThat(log.integrity().readForRepair(RECORDS - 1, 1).hasRemaining()).isTrue();
+    assertThat(log.integrity().readForRepair(RECORDS - 1, 1, bytes -> true).hasRemaining())
+        .isTrue();
 
     disk.lose(segments().get(segments().size() - 1));
 
-    assertThat(log.integrity().readForRepair(RECORDS - 1, 1).hasRemaining()).isFalse();
+    assertThat(log.integrity().readForRepair(RECORDS - 1, 1, bytes -> true).hasRemaining())
+        .isFalse();
   }
 
   @Test

@@ -72,7 +72,8 @@ class OffsetsBetweenGapsTest extends CompactedLogFixture {
     disk.corrupt(SEGMENT, 3 * batchBytes - 1);
 
     assertThatThrownBy(() -> read(1)).hasMessageContaining("damaged");
-    assertThat(log.integrity().readForRepair(0, 1).remaining()).isEqualTo(batchBytes);
+    assertThat(log.integrity().readForRepair(0, 1, bytes -> true).remaining())
+        .isEqualTo(batchBytes);
   }
 
   @Test

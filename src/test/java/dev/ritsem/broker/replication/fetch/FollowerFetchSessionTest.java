@@ -501,6 +501,19 @@ class FollowerFetchSessionTest {
   }
 
   @Test
+  void theExtraMemoryOfARequestIsChargedUntilItEnds() {
+    ModelPartition partition = partition(1);
+    partition.extraBytes = 7_000_000;
+
+    fetch(partition, 0, 0);
+    settle();
+    assertThat(out.chargedBytes).isGreaterThanOrEqualTo(partition.extraBytes);
+
+    session.onClosed();
+    assertThat(out.chargedBytes).isZero();
+  }
+
+  @Test
   void anotherFetchReplacesTheEarlierOne() {
     ModelPartition partition = partition(1);
     fetch(partition, 0, 0);

@@ -29,6 +29,7 @@ final class ModelPartition implements FollowerFetchTarget {
   int linksLost;
   int slicesOut;
   long sentBytes;
+  int extraBytes;
 
   /** The words of a batch, which is never divided. */
   int batchWords = 1;
@@ -41,6 +42,11 @@ final class ModelPartition implements FollowerFetchTarget {
 
   static long word(TopicId topicId, long offset) {
     return topicId.leastSignificantBits() << 48 | offset;
+  }
+
+  @Override
+  public int extraBytes() {
+    return extraBytes;
   }
 
   void append(int words) {

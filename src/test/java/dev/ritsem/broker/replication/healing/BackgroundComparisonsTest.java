@@ -20,6 +20,7 @@ import dev.ritsem.broker.replication.replica.ReplicaHandles;
 import dev.ritsem.broker.replication.role.AppendOutcomes;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.testing.Patience;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -111,14 +112,41 @@ class BackgroundComparisonsTest {
     assertThat(waiting.join()).contains(LogDigest.TOO_LATE);
   }
 
+  @Test
+  void aWithdrawnDigestLeavesTheQueue() {
+    start("delete", "ritsem.scrub.bytes.per.second", 1);
+    CompletableFuture<Optional<LogDigest>> slow = digestOfLeader();
+    Patience.await("the first reading has begun", () -> log(ONE).digests().isReading());
+    WeakReference<CompletableFuture<Optional<LogDigest>>> withdrawn = withdrawQueuedDigest();
+
+    Patience.await(
+        "nothing refers to the request",
+        () -> {
+          System.gc();
+          return withdrawn.refersTo(null);
+        });
+    assertThat(slow).isNotDone();
+  }
+
+  private WeakReference<CompletableFuture<Optional<LogDigest>>> withdrawQueuedDigest() {
+    CompletableFuture<Optional<LogDigest>> queued = digestOfLeader();
+    Patience.await("the request is queued", digestOfLeader(DigestScope.NOTHING)::isDone);
+    queued.complete(Optional.empty());
+    return new WeakReference<>(queued);
+  }
+
   private CompletableFuture<Optional<LogDigest>> digestOfLeader() {
+    return digestOfLeader(
+        new DigestScope(new OffsetRange(0, RECORDS), KeyHashRange.all(1), 0, false));
+  }
+
+  private CompletableFuture<Optional<LogDigest>> digestOfLeader(DigestScope scope) {
     ReplicaHandle leader = (ReplicaHandle) cluster.leader(ONE);
-    DigestScope all = new DigestScope(new OffsetRange(0, RECORDS), KeyHashRange.all(1), 0, false);
     return ReplicaHandles.comparerOf(leader)
         .digest(
             leader.id(),
             cluster.registration().leaderEpoch(),
-            new DigestRequest(DigestRequest.Occasion.SCRUB, all));
+            new DigestRequest(DigestRequest.Occasion.SCRUB, scope));
   }
 
   private void start(String cleanupPolicy, String setting, long value) {

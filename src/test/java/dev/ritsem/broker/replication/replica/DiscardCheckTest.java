@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,8 @@ class DiscardCheckTest {
   private final Log log =
       Log.open(disk, DIRECTORY, ID, LogConfig.defaults(), clock, OpenState.UNKNOWN);
   private final Queue<Runnable> reads = new ArrayDeque<>();
+  private final PeerReads peerReads =
+      new PeerReads(() -> CompletableFuture.completedStage(reads::add));
 
   @BeforeEach
   void writeFourDamagedSegments() throws IOException {
@@ -43,7 +46,7 @@ class DiscardCheckTest {
 
   @Test
   void findsTheDamageInTheFollowersRecordsAndReadsNoOthers() {
-    DiscardCheck check = DiscardCheck.begin(log, GIVEN_UP, reads::add);
+    DiscardCheck check = DiscardCheck.begin(log, GIVEN_UP, peerReads);
     assertThat(check.isDone()).isFalse();
 
     runReads();
@@ -58,13 +61,22 @@ class DiscardCheckTest {
 
   @Test
   void aCheckThatCannotOpenAFileCoversNothing() {
-    DiscardCheck check = DiscardCheck.begin(log, GIVEN_UP, reads::add);
+    DiscardCheck check = DiscardCheck.begin(log, GIVEN_UP, peerReads);
     disk.refuseOpen(true);
 
     runReads();
 
     assertThat(check.isDone()).isFalse();
     assertThat(check.covers(log, GIVEN_UP)).isFalse();
+  }
+
+  @Test
+  void aCancelledCheckReadsNoFurther() {
+    DiscardCheck.begin(log, GIVEN_UP, peerReads).cancel();
+
+    runReads();
+
+    assertThat(log.integrity().damage()).isEmpty();
   }
 
   private void runReads() {

@@ -18,13 +18,17 @@ import dev.ritsem.broker.log.read.PurgeMark;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
+import dev.ritsem.broker.replication.fetch.FollowerFetchTarget;
 import dev.ritsem.broker.replication.fetch.FollowerId;
 import dev.ritsem.broker.replication.role.VerificationGuards;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,11 +45,13 @@ class FetchResponderTest {
   private final SimulatedDisk disk = new SimulatedDisk();
   private final Log log =
       Log.open(disk, DIRECTORY, ID, COMPACTED, new ManualClock(NOW_MS), OpenState.UNKNOWN);
+  private final Queue<Runnable> queuedReads = new ArrayDeque<>();
+  private Executor reads = Runnable::run;
   private final ReplicaHandle partition =
       new ReplicaHandle(
           ID,
           COMPACTED,
-          new TestHome(null),
+          new TestHome(null, task -> reads.execute(task)),
           LeadershipLease.ALWAYS,
           BrokerTopicMetrics.ofAllTopics());
   private final FetchResponder leader = new FetchResponder(partition);
@@ -129,6 +135,62 @@ class FetchResponderTest {
     purge(3);
     leader.leadershipBegins();
     assertThat(fetchWith(second)).isInstanceOf(FollowerFetchResponse.Refused.class);
+  }
+
+  @Test
+  void withdrawnVerificationsDoNotPileUp() {
+    reads = queuedReads::add;
+    for (int i = 0; i < 100; i++) {
+      fetch();
+      leader.linkLost(FOLLOWER);
+    }
+    fetch();
+
+    assertThat(runReads()).isLessThan(10);
+    assertThat(fetch()).isInstanceOf(FollowerFetchResponse.Unverifiable.class);
+  }
+
+  @Test
+  void withdrawnRepairsDoNotPileUp() {
+    reads = queuedReads::add;
+    FollowerFetchRequest request = FollowerFetchRequest.forRepair(ID, 0, 1_000);
+    for (int i = 0; i < 100; i++) {
+      FollowerFetchTarget withdrawn = leader.forRepair();
+      withdrawn.answer(FOLLOWER, request, 0);
+      withdrawn.linkLost(FOLLOWER);
+    }
+    FollowerFetchTarget repair = leader.forRepair();
+    repair.answer(FOLLOWER, request, 0);
+
+    assertThat(runReads()).isOne();
+    assertThat(repair.answer(FOLLOWER, request, 1_000).payload().sizeInBytes()).isPositive();
+  }
+
+  @Test
+  void aLargeBatchIsChargedBeforeItIsCopiedForARepair() {
+    int valueBytes = 3 * FollowerFetchTarget.REPAIR_BYTES_MAX;
+    log.appendAsFollower(TestBatches.placed(6, EPOCH, NOW_MS, "x".repeat(valueBytes)));
+    reads = queuedReads::add;
+    FollowerFetchRequest request = FollowerFetchRequest.forRepair(ID, 6, 1_000);
+    FollowerFetchTarget repair = leader.forRepair();
+    repair.answer(FOLLOWER, request, 1_000);
+    runReads();
+
+    assertThat(repair.answer(FOLLOWER, request, 1_000).endsFetch()).isFalse();
+    int chargedBytes = FollowerFetchTarget.REPAIR_BYTES_MAX + repair.extraBytes();
+    runReads();
+
+    assertThat(repair.answer(FOLLOWER, request, 1_000).payload().sizeInBytes())
+        .isGreaterThan(valueBytes)
+        .isEqualTo(chargedBytes);
+  }
+
+  private int runReads() {
+    int count = 0;
+    for (; !queuedReads.isEmpty(); count++) {
+      queuedReads.remove().run();
+    }
+    return count;
   }
 
   /** Gives the leader the same records under a new mark. */

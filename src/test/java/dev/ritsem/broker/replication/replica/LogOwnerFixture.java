@@ -87,7 +87,7 @@ abstract class LogOwnerFixture {
     return new ReplicaHandle(
         ID,
         config,
-        new TestHome(opening, checkpointsLowered::incrementAndGet, flushes, replays),
+        new TestHome(opening, checkpointsLowered::incrementAndGet, flushes, replays, Runnable::run),
         LeadershipLease.ALWAYS,
         BrokerTopicMetrics.ofAllTopics());
   }

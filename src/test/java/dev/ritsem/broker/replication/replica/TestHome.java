@@ -18,10 +18,15 @@ public record TestHome(
     @Nullable CompletionStage<Log> log,
     Runnable lowerCheckpoints,
     FlushRounds flushes,
-    ReplayThreads replays)
+    ReplayThreads replays,
+    Executor reads)
     implements LogHome {
   public TestHome(@Nullable CompletionStage<Log> log) {
-    this(log, () -> {}, new FlushRounds(), new ReplayThreads());
+    this(log, Runnable::run);
+  }
+
+  TestHome(@Nullable CompletionStage<Log> log, Executor reads) {
+    this(log, () -> {}, new FlushRounds(), new ReplayThreads(), reads);
   }
 
   @Override
@@ -55,7 +60,7 @@ public record TestHome(
 
   @Override
   public Executor reads(String topic) {
-    return Runnable::run;
+    return reads;
   }
 
   @Override

@@ -65,7 +65,6 @@ class ConcurrencyRules {
           "broker/coordinator/ProducerIds",
           "broker/http/HttpSessions",
           "broker/security/ReplayCache",
-          "client/internal/diagnostics/ConnectorReader",
           "client/internal/diagnostics/LagTrend",
           "wire/registryclient/KnownSchemas",
           "wire/registryclient/ReaderPermissions",

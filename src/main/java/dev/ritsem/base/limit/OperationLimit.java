@@ -70,6 +70,11 @@ public enum OperationLimit {
   METRICS_OF_CLIENTS(64),
   /** The JMX beans of one kind that topics have. They stay, and are not charged. */
   BEANS_OF_TOPICS(20),
+  /**
+   * The states of connectors and tasks. They stay, and are not charged. A node may keep two copies:
+   * for the console's views and for its actions.
+   */
+  CONNECTOR_STATES(128),
   /** The Kerberos logins of the last minutes. They stay, and are not charged. */
   REPLAY_CACHE(32),
   /**

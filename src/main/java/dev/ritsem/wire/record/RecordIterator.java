@@ -187,6 +187,15 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     }
   }
 
+  /**
+   * Skips records before an offset without parsing them. If compaction has left gaps after the
+   * offset, some records before it remain.
+   */
+  public void skipTowards(long offset) {
+    long fromEnd = Math.max(0, batch.nextOffset() - offset);
+    skipTo((int) Math.max(0, count - fromEnd));
+  }
+
   @Override
   public void close() {
     if (stream != null) {

@@ -230,7 +230,7 @@ public final class RecordResender {
       }
       memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
       try (RecordIterator all = RecordIterator.outlines(batch, VALUE_BYTES_MAX)) {
-        all.skipTo(lowestIndex(batch, place.offset()));
+        all.skipTowards(place.offset());
         while (all.hasNext()) {
           LogRecord record = all.next();
           if (record.offset() == place.offset()) {
@@ -249,11 +249,5 @@ public final class RecordResender {
       }
     }
     throw missing(place);
-  }
-
-  /** The index of a record in its batch, if all gaps that compaction has left come before it. */
-  private static int lowestIndex(RecordBatch batch, long offset) {
-    long fromEnd = Math.max(0, batch.nextOffset() - offset);
-    return (int) Math.max(0, batch.recordsCount() - fromEnd);
   }
 }

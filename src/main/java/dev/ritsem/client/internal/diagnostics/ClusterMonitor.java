@@ -39,7 +39,7 @@ public final class ClusterMonitor {
     this.clock = clock;
     this.groups = new GroupReader(reader, clock);
     this.listing = new SharedListing(reader);
-    this.connectors = new ConnectorReader(reader);
+    this.connectors = new ConnectorReader(reader, clock);
   }
 
   /** A snapshot of the brokers, voters, topics and partitions. */

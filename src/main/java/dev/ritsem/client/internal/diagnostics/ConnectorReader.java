@@ -1,29 +1,24 @@
 package dev.ritsem.client.internal.diagnostics;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.SingleFlight;
+import dev.ritsem.base.limit.TimeSlice;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
-import dev.ritsem.client.internal.diagnostics.ConnectorStatus.Part;
 import dev.ritsem.client.internal.diagnostics.RecordFetch.Source;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.FetchedBatches;
-import dev.ritsem.wire.schema.UntrustedJson;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -31,187 +26,154 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the states of connectors and tasks in the topic in which the workers of Kafka Connect keep
- * them. So no worker has to be reached. Each reading continues where the last one has ended; used
- * by one reading after the other.
+ * them. So no worker has to be reached. Each reading continues where the last one has ended.
+ *
+ * <p>Users can write to the topic, and the threads are shared, so a reading takes one short step at
+ * a time, and ends early with a result that says so. Thread-safe; does not block.
  */
 public final class ConnectorReader {
   /** As {@code ritsem connect} and the settings file of Apache Kafka name it. */
   public static final String TOPIC = "connect-status";
 
-  private static final String CONNECTOR = "status-connector-";
-  private static final Pattern TASK = Pattern.compile("status-task-(.+)-(\\d{1,9})");
-
-  /** Stands for the connector among its tasks. */
-  private static final int ITSELF = -1;
-
   private static final int STEP_BYTES = 1_000_000;
 
-  /** The most fetches from each partition in one reading. */
-  private static final int STEPS_MAX = 16;
+  /** No further step begins after this time. */
+  private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
   /** A stack trace is shorter. */
   private static final int VALUE_BYTES_MAX = 256 * 1024;
 
-  /** Connectors and tasks. */
-  private static final int PARTS_MAX = 10_000;
-
-  /** Made with the first status: it takes a tenth of the time of a node's start. */
-  private static final class Json {
-    private static final JsonMapper MAPPER = UntrustedJson.mapper().build();
-
-    private Json() {}
-  }
-
   private final ClusterReader reader;
+  private final Clock clock;
 
-  /** Guarded by this, like the other fields; null before the first reading. */
+  /** Only the reading in flight uses the fields below. */
+  private final SingleFlight<String, Connectors> readings = new SingleFlight<>();
+
+  /** Null before the first reading. */
   private @Nullable Uuid topicId;
 
-  private final Map<Integer, Long> positions = new HashMap<>();
+  /** The next offsets. The partition that has waited longest for a step comes first. */
+  private final Map<TopicPartition, Long> positions = new LinkedHashMap<>();
 
-  /** By connector and task; the connector itself comes first. */
-  private final SortedMap<String, SortedMap<Integer, Part>> parts = new TreeMap<>();
+  private ConnectorStates states = new ConnectorStates();
 
-  /** How many parts there are. */
-  private int size;
+  /** Why the last reading has not reached the end of the topic; empty if it has. */
+  private String unread = "";
 
-  public ConnectorReader(ClusterReader reader) {
+  public ConnectorReader(ClusterReader reader, Clock clock) {
     this.reader = reader;
+    this.clock = clock;
   }
 
   /** Reads what has changed since the last reading. */
   public CompletionStage<Connectors> read(ClusterState state) {
     Topic topic = state.topics().get(TOPIC);
-    if (topic == null) {
-      return CompletableFuture.completedFuture(Connectors.NONE);
-    }
-    beginAnewWith(topic);
-    return reader
-        .offsets(state, ClusterState.partitionsOf(List.of(topic)), ClusterReader.START)
-        .thenCompose(starts -> read(state, topic, starts).thenApply(done -> starts.size()))
-        .thenApply(
-            read ->
-                result(
-                    read == topic.partitions().size()
-                        ? ""
-                        : "failed connectors: some partitions of %s could not be read"
-                            .formatted(TOPIC)))
-        .exceptionally(
-            failure -> result("failed connectors: " + CompletionCause.of(failure).getMessage()));
+    return topic == null
+        ? CompletableFuture.completedFuture(Connectors.NONE)
+        : readings.runAfresh(TOPIC, () -> read(state, topic));
   }
 
-  private synchronized void beginAnewWith(Topic topic) {
-    if (!topic.id().equals(topicId)) {
+  private CompletionStage<Connectors> read(ClusterState state, Topic topic) {
+    if (!topic.id().equals(topicId) || (unread.isEmpty() && states.isWorthRereading())) {
       topicId = topic.id();
       positions.clear();
-      parts.clear();
-      size = 0;
+      states = new ConnectorStates();
     }
+    unread = "";
+    return reader
+        .offsets(state, ClusterState.partitionsOf(List.of(topic)), ClusterReader.START)
+        .thenCompose(
+            starts -> {
+              if (starts.size() < topic.partitions().size()) {
+                unread = "some partitions of %s could not be read".formatted(TOPIC);
+              }
+              starts.forEach((partition, start) -> positions.merge(partition, start, Math::max));
+              Queue<TopicPartition> waiting = new ArrayDeque<>(positions.keySet());
+              waiting.retainAll(starts.keySet());
+              return readInTurns(state, topic, waiting, clock.nanoTime());
+            })
+        .exceptionally(this::failed)
+        .thenApply(done -> result());
   }
 
-  private synchronized Connectors result(String missing) {
+  private @Nullable Void failed(Throwable failure) {
+    unread = String.valueOf(CompletionCause.of(failure).getMessage());
+    return null;
+  }
+
+  private Connectors result() {
+    String reason =
+        states.isIncomplete()
+            ? "the states in %s exceed the memory for them".formatted(TOPIC)
+            : unread;
     return new Connectors(
-        parts.entrySet().stream()
-            // Tasks may be there for a moment longer than their connector.
-            .filter(connector -> connector.getValue().containsKey(ITSELF))
-            .map(
-                connector ->
-                    new ConnectorStatus(
-                        connector.getKey(), "", List.copyOf(connector.getValue().values())))
-            .toList(),
-        size < PARTS_MAX
-            ? missing
-            : String.format(Locale.ROOT, "more than %,d connectors and tasks", PARTS_MAX));
+        states.connectors(), reason.isEmpty() ? "" : "failed connectors: " + reason);
   }
 
-  private CompletionStage<Void> read(
-      ClusterState state, Topic topic, Map<TopicPartition, Long> starts) {
-    CompletableFuture<?>[] readings =
-        starts.entrySet().stream()
-            .map(
-                start -> {
-                  int partition = start.getKey().partition();
-                  Source source =
-                      new Source(
-                          topic.name(), topic.id(), partition, state.leaderOf(start.getKey()));
-                  long offset = Math.max(start.getValue(), position(partition));
-                  return readOn(source, offset, STEPS_MAX).toCompletableFuture();
-                })
-            .toArray(CompletableFuture[]::new);
-    return CompletableFuture.allOf(readings);
-  }
-
-  private synchronized long position(int partition) {
-    return positions.getOrDefault(partition, 0L);
-  }
-
-  private CompletionStage<Void> readOn(Source source, long offset, int steps) {
+  private CompletionStage<Void> readInTurns(
+      ClusterState state, Topic topic, Queue<TopicPartition> waiting, long begunNanos) {
+    if (waiting.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (clock.nanoTime() - begunNanos > READING_NANOS_MAX) {
+      endedEarly();
+      return CompletableFuture.completedFuture(null);
+    }
+    TopicPartition partition = waiting.remove();
+    long offset = positions.getOrDefault(partition, 0L);
+    // Moves the partition behind the others.
+    positions.remove(partition);
+    positions.put(partition, offset);
     return RecordFetch.inspect(
             reader,
-            source,
+            new Source(topic.name(), topic.id(), partition.partition(), state.leaderOf(partition)),
             offset,
             STEP_BYTES,
             IsolationLevel.READ_UNCOMMITTED,
-            fetched -> add(source.partition(), offset, fetched) < fetched.highWatermark())
-        .thenCompose(
+            fetched -> {
+              long next = add(offset, fetched);
+              positions.put(partition, next);
+              return next < fetched.highWatermark();
+            })
+        .thenAccept(
             hasMore -> {
-              long next = position(source.partition());
-              return !hasMore || next == offset || steps == 1
-                  ? CompletableFuture.completedFuture(null)
-                  : readOn(source, next, steps - 1);
-            });
+              if (hasMore && positions.getOrDefault(partition, offset) > offset) {
+                waiting.add(partition);
+              } else if (hasMore) {
+                endedEarly();
+              }
+            })
+        .exceptionally(this::failed)
+        .thenCompose(done -> readInTurns(state, topic, waiting, begunNanos));
   }
 
-  /** Takes the states in some batches; returns where the next one begins. */
-  private synchronized long add(int partition, long offset, FetchedBatches fetched) {
+  private void endedEarly() {
+    unread = "%s has not been read to its end yet".formatted(TOPIC);
+  }
+
+  /** Applies the records from an offset on for one time slice; returns the offset of the rest. */
+  private long add(long offset, FetchedBatches fetched) {
     long next = offset;
+    // Begins at the first new record, or else a step might only skip what earlier steps have read.
+    TimeSlice time = null;
     for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
       if (!batch.isControl()) {
         try (RecordIterator records = RecordIterator.outlines(batch, VALUE_BYTES_MAX)) {
-          records.forEachRemaining(this::add);
+          records.skipTowards(offset);
+          while (records.hasNext()) {
+            LogRecord record = records.next();
+            if (record.offset() >= offset) {
+              time = time == null ? new TimeSlice(clock, TimeSlice.STEP_NANOS) : time;
+              states.add(record);
+              if (time.isOver()) {
+                return record.offset() + 1;
+              }
+            }
+          }
         }
       }
       next = batch.nextOffset();
     }
-    positions.put(partition, next);
     return next;
-  }
-
-  private void add(LogRecord record) {
-    String key = text(record.key());
-    Matcher task = TASK.matcher(key);
-    if (task.matches()) {
-      add(task.group(1), Integer.parseInt(task.group(2)), record.value());
-    } else if (key.startsWith(CONNECTOR)) {
-      add(key.substring(CONNECTOR.length()), ITSELF, record.value());
-    }
-  }
-
-  private void add(String connector, int task, @Nullable ByteBuffer value) {
-    SortedMap<Integer, Part> known = parts.getOrDefault(connector, new TreeMap<>());
-    int before = known.size();
-    if (value == null) {
-      known.remove(task);
-    } else if (size < PARTS_MAX || known.containsKey(task)) {
-      known.put(task, part(task == ITSELF ? null : task, text(value)));
-    }
-    size += known.size() - before;
-    if (known.isEmpty()) {
-      parts.remove(connector);
-    } else {
-      parts.put(connector, known);
-    }
-  }
-
-  private static Part part(@Nullable Integer task, String value) {
-    try {
-      return Part.of(task, Json.MAPPER.readTree(value));
-    } catch (JsonProcessingException e) {
-      return new Part(task, "UNKNOWN", "", "its state in %s cannot be read".formatted(TOPIC));
-    }
-  }
-
-  private static String text(@Nullable ByteBuffer bytes) {
-    return bytes == null ? "" : StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
   }
 }

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectorStatus(String name, String type, List<Part> parts) {
   private static final String CAUSE = "Caused by: ";
-  private static final Pattern PACKAGE = Pattern.compile("^([\\w$]+\\.)+(?=[\\w$]+(:|$))");
+
+  /** Possessive, because backtracking would overflow the stack on a long name. */
+  private static final Pattern PACKAGE = Pattern.compile("^(?:[\\w$]++\\.)++(?=[\\w$]+(:|$))");
 
   /**
    * The connector or one of its tasks.

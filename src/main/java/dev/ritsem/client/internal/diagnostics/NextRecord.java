@@ -48,6 +48,7 @@ record NextRecord(Kind kind, long offset, @Nullable Long timeMs) {
 
   private static @Nullable NextRecord first(RecordBatch batch, long offset) {
     try (RecordIterator records = RecordIterator.outlines(batch)) {
+      records.skipTowards(offset);
       while (records.hasNext()) {
         LogRecord record = records.next();
         if (record.offset() >= offset) {

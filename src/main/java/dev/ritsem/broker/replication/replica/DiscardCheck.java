@@ -57,7 +57,7 @@ final class DiscardCheck {
     return state == State.DONE;
   }
 
-  /** Nobody needs the result any more. */
+  /** The result is no longer needed. */
   void cancel() {
     isCancelled = true;
     reads.withdraw(nextStep);

@@ -228,7 +228,7 @@ final class KafkaFloods {
 
   /**
    * APIs that need permissions on the cluster, hold nothing beyond their request, or only what one
-   * of the above does.
+   * of the above does. {@link NodeFloods} has those that brokers send.
    */
   static final Set<ApiKeys> OTHERS =
       EnumSet.of(

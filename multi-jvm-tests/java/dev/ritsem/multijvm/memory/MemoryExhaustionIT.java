@@ -63,7 +63,15 @@ class MemoryExhaustionIT {
     return Stream.concat(
             KafkaFloods.ADDING.values().stream().flatMap(List::stream),
             HttpFloods.ADDING.values().stream())
-        .filter(flood -> flood.name().matches(System.getProperty("ritsem.floods", ".*")));
+        .filter(MemoryExhaustionIT::isSelected);
+  }
+
+  static Stream<Flood> floodsOfNodes() {
+    return NodeFloods.all().filter(MemoryExhaustionIT::isSelected);
+  }
+
+  private static boolean isSelected(Flood flood) {
+    return flood.name().matches(System.getProperty("ritsem.floods", ".*"));
   }
 
   @Tag("nightly")
@@ -82,6 +90,15 @@ class MemoryExhaustionIT {
       Stopwatch.start().holdUntil(flood.fills() ? AT_THE_LIMIT : WITHOUT_A_LIMIT);
       check(siege, flood);
     }
+  }
+
+  /** Without an authorizer, every client may send these. */
+  @Tag("nightly")
+  @ParameterizedTest
+  @MethodSource("floodsOfNodes")
+  void requestsOfNodesStayWithinTheBudget(Flood flood) throws IOException {
+    victim.grantClusterAction();
+    stateStaysWithinTheBudget(flood);
   }
 
   /** Each limit holds by itself. This asks whether their sum fits into the heap. */

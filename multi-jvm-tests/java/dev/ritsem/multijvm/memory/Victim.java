@@ -38,6 +38,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -130,6 +131,21 @@ final class Victim {
                     new ResourcePattern(type, prefix, PatternType.PREFIXED),
                     new AccessControlEntry(
                         "User:" + user, "*", AclOperation.ALL, AclPermissionType.ALLOW)));
+  }
+
+  /** Lets the attacker send what nodes send to each other. */
+  void grantClusterAction() {
+    AclBinding acl =
+        new AclBinding(
+            new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL),
+            new AccessControlEntry(
+                "User:" + Attacker.USER,
+                "*",
+                AclOperation.CLUSTER_ACTION,
+                AclPermissionType.ALLOW));
+    try (Admin admin = Clients.admin(node)) {
+      Clients.answer(admin.createAcls(List.of(acl)).all());
+    }
   }
 
   RealNode node() {

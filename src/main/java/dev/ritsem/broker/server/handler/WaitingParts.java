@@ -42,8 +42,14 @@ public final class WaitingParts<K, T extends Message> {
     return refused.apply(id, refusal);
   }
 
-  /** Returns the part, or one with an error if it has to wait and does not fit. */
+  /**
+   * Returns the part, or one with an error if it has to wait and does not fit, or if the client has
+   * gone: the budget can only close a connection, so that must end the growth.
+   */
   public T keep(K id, T part) {
+    if (reply.isAbandoned()) {
+      return refuse(id, NO_ROOM);
+    }
     if (unfinished.decrementAndGet() == 0) {
       return part;
     }

@@ -52,6 +52,18 @@ public final class AddPartitionsToTxnHandler
   /** Per request; larger transactions need several requests. */
   private static final int PARTITIONS_MAX = 100_000;
 
+  /**
+   * Per request. A node sends at most 200, but Kafka's brokers combine whatever waits, so further
+   * ones get a retriable error.
+   */
+  private static final int TRANSACTIONS_MAX = 1_000;
+
+  /** The callbacks, timer and sets of a transaction that waits for its coordinator. */
+  private static final long TRANSACTION_BYTES = 1_500;
+
+  /** A partition in the question to the coordinator, and in its answer. */
+  private static final long PARTITION_BYTES = 120;
+
   private final TransactionCoordinator transactions;
   private final ImagePublisher images;
 
@@ -113,7 +125,11 @@ public final class AddPartitionsToTxnHandler
    * The errors of a transaction's partitions. Its result can be too slow for a coordinator to make.
    */
   private record TransactionErrors(
-      Requested requested, Function<TopicPartition, ErrorCode> errors) {}
+      Requested requested, Function<TopicPartition, ErrorCode> errors) {
+    static TransactionErrors all(Requested requested, ErrorCode error) {
+      return new TransactionErrors(requested, partition -> error);
+    }
+  }
 
   @Override
   public void handle(AddPartitionsToTxnRequestData request, RequestContext context, Reply reply) {
@@ -140,9 +156,32 @@ public final class AddPartitionsToTxnHandler
             done -> response(done, version),
             reply,
             /* isLazy= */ version < FIRST_VERSION_OF_BROKERS);
+    long partitionsLeft = PARTITIONS_MAX;
     for (int place = 0; place < all.size(); place++) {
-      add(all.get(place), place, results, context);
+      Requested requested = all.get(place);
+      long count = requested.count();
+      if (!mayWrite(requested, context)) {
+        // Kafka's own response to a refusal takes long for a partition that is named often.
+        results.put(
+            place,
+            TransactionErrors.all(requested, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+      } else if (count > PARTITIONS_MAX) {
+        results.put(place, TransactionErrors.all(requested, ErrorCode.INVALID_REQUEST));
+      } else if (count > partitionsLeft || place >= TRANSACTIONS_MAX) {
+        results.put(place, TransactionErrors.all(requested, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+      } else {
+        partitionsLeft -= count;
+        reply.hold(TRANSACTION_BYTES + count * PARTITION_BYTES);
+        add(requested, place, results, context);
+      }
     }
+  }
+
+  private static boolean mayWrite(Requested requested, RequestContext context) {
+    return context.version() >= FIRST_VERSION_OF_BROKERS
+        || context
+            .access()
+            .allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, requested.transactionalId());
   }
 
   private void add(
@@ -151,25 +190,11 @@ public final class AddPartitionsToTxnHandler
       ResponseParts<TransactionErrors> results,
       RequestContext context) {
     short version = context.version();
-    if (version < FIRST_VERSION_OF_BROKERS
-        && !context
-            .access()
-            .allows(
-                AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, requested.transactionalId())) {
-      // Kafka's own response to a refusal takes long for a partition that is named often.
-      results.put(
-          place,
-          new TransactionErrors(
-              requested, partition -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
-      return;
-    }
     Set<String> refused =
         version < FIRST_VERSION_OF_BROKERS ? refused(requested, context) : Set.of();
     Set<TopicPartition> partitions = requested.partitions();
-    Set<TopicPartition> missing = missing(requested, images.current());
-    if (requested.count() > PARTITIONS_MAX) {
-      results.put(place, new TransactionErrors(requested, partition -> ErrorCode.INVALID_REQUEST));
-    } else if (!refused.isEmpty() || !missing.isEmpty() || namesImpossiblePartition(requested)) {
+    Set<TopicPartition> missing = missing(partitions, images.current());
+    if (!refused.isEmpty() || !missing.isEmpty() || namesImpossiblePartition(requested)) {
       results.put(
           place,
           new TransactionErrors(
@@ -234,9 +259,9 @@ public final class AddPartitionsToTxnHandler
     return false;
   }
 
-  private static Set<TopicPartition> missing(Requested requested, ClusterImage image) {
+  private static Set<TopicPartition> missing(Set<TopicPartition> partitions, ClusterImage image) {
     Set<TopicPartition> missing = new HashSet<>();
-    for (TopicPartition partition : requested.partitions()) {
+    for (TopicPartition partition : partitions) {
       TopicImage topic = TopicsImage.of(image).find(partition.topic());
       if (topic == null || topic.partition(partition.partition()) == null) {
         missing.add(partition);

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -190,6 +191,58 @@ class TransactionHandlersTest {
             results(
                 Objects.requireNonNull(response.resultsByTransaction().find("one")).topicResults()))
         .containsOnly(tuple(0, (short) 0), tuple(1, ErrorCode.TRANSACTION_ABORTABLE.code()));
+  }
+
+  @Test
+  void transactionsBeyondTheLimitOfARequestHaveToAskAgain() {
+    transactions.refuseAll(ErrorCode.PRODUCER_FENCED, "refused");
+
+    List<ErrorCode> errors = errorsOfTransactions(many(1_001, 2));
+
+    assertThat(errors.subList(0, 1_000)).containsOnly(ErrorCode.PRODUCER_FENCED);
+    assertThat(errors.get(1_000)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  }
+
+  @Test
+  void theLimitOfPartitionsIsForAllTransactionsOfARequest() {
+    AddPartitionsToTxnRequestData request = many(2, 60_000);
+    request.transactions().add(asked("small"));
+    transactions.refuseAll(ErrorCode.PRODUCER_FENCED, "refused");
+
+    assertThat(errorsOfTransactions(request))
+        .containsExactly(
+            ErrorCode.OPERATION_NOT_ATTEMPTED,
+            ErrorCode.COORDINATOR_NOT_AVAILABLE,
+            ErrorCode.PRODUCER_FENCED);
+    assertThat(errorsOfTransactions(many(1, 100_001))).containsExactly(ErrorCode.INVALID_REQUEST);
+  }
+
+  @Test
+  void transactionsThatWaitAreCharged() {
+    var reply = HandlerCalls.start(adding(), 5, many(200, 2), new SteppedLoop().connection());
+
+    assertThat(transactions.requests()).hasSize(200);
+    assertThat(reply.held()).hasValueGreaterThan(200 * 1_000);
+  }
+
+  private static AddPartitionsToTxnRequestData many(int count, int partitions) {
+    AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
+    for (int i = 0; i < count; i++) {
+      AddPartitionsToTxnTransaction one = asked("id" + i);
+      one.topics().iterator().next().setPartitions(IntStream.range(0, partitions).boxed().toList());
+      request.transactions().add(one);
+    }
+    return request;
+  }
+
+  /** The error of the first partition of each. */
+  private List<ErrorCode> errorsOfTransactions(AddPartitionsToTxnRequestData request) {
+    return call(adding(), 5, request, AddPartitionsToTxnResponseData.class)
+        .resultsByTransaction()
+        .stream()
+        .map(one -> one.topicResults().iterator().next().resultsByPartition().iterator().next())
+        .map(first -> ErrorCode.of(first.partitionErrorCode()))
+        .toList();
   }
 
   @Test

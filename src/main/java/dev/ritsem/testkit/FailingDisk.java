@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Injects disk faults into a test node. A failed disk rejects writes but still allows reads, like a
@@ -89,6 +90,11 @@ public final class FailingDisk {
     @Override
     public KeptFiles keptFiles() {
       return disk.keptFiles();
+    }
+
+    @Override
+    public Optional<Object> identityOf(Path file) throws IOException {
+      return disk.identityOf(file);
     }
 
     @Override

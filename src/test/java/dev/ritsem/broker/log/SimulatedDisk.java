@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -432,6 +433,11 @@ public final class SimulatedDisk implements Disk {
   @Override
   public synchronized boolean exists(Path path) {
     return files.containsKey(path) || directories.contains(path);
+  }
+
+  @Override
+  public synchronized Optional<Object> identityOf(Path file) {
+    return Optional.ofNullable(files.get(file));
   }
 
   @Override

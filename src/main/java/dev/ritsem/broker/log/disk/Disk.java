@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * File system operations of a log. {@link NioDisk} uses the real file system; tests use one that
@@ -37,6 +38,12 @@ public interface Disk {
       return -1;
     }
   }
+
+  /**
+   * Tells the file that has this name now from others, such as a copy, for as long as it is open.
+   * Empty if there is none, or the file system cannot tell.
+   */
+  Optional<Object> identityOf(Path file) throws IOException;
 
   /**
    * The current content of the file, read-only. It is mapped, not copied, if the platform supports

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -38,6 +39,10 @@ final class JournalCheckpoint {
   private final Disk disk;
   private final Path path;
   private final DiskFile file;
+
+  /** Appends make a segment longer than its copy, but this file keeps its size. */
+  private Optional<Object> identity = Optional.empty();
+
   private final Map<String, Slot> slots = new HashMap<>();
   private final BitSet used = new BitSet();
 
@@ -58,6 +63,7 @@ final class JournalCheckpoint {
   static JournalCheckpoint open(Disk disk, Path path) throws IOException {
     JournalCheckpoint checkpoint = new JournalCheckpoint(disk, path);
     try {
+      checkpoint.identity = disk.identityOf(path);
       ByteBuffer bytes = BadSectors.readAll(checkpoint.file);
       for (int number = 0; number < bytes.limit() / SLOT_BYTES; number++) {
         checkpoint.load(number, bytes.slice(number * SLOT_BYTES, SLOT_BYTES));
@@ -150,7 +156,7 @@ final class JournalCheckpoint {
 
   /** False if the file was removed or replaced since it was opened. */
   boolean isInPlace() throws IOException {
-    return disk.sizeOf(path) == file.size();
+    return disk.sizeOf(path) == file.size() && disk.identityOf(path).equals(identity);
   }
 
   void close() throws IOException {

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +115,21 @@ class NioDiskTest {
 
     assertThat(disk.list(directory))
         .containsExactly(new Disk.Entry(directory.resolve("there"), 5, false));
+  }
+
+  @Test
+  void aCopyIsToldFromTheOpenFileThatItHasReplaced() throws IOException {
+    Path file = directory.resolve("original");
+    try (DiskFile open = disk.open(file)) {
+      Optional<Object> original = disk.identityOf(file);
+      open.write(ByteBuffer.allocate(1), 0);
+      assertThat(disk.identityOf(file)).isPresent().isEqualTo(original);
+
+      disk.rename(Files.copy(file, directory.resolve("copy")), file);
+      assertThat(disk.identityOf(file)).isPresent().isNotEqualTo(original);
+    }
+    disk.delete(file);
+    assertThat(disk.identityOf(file)).isEmpty();
   }
 
   @Test

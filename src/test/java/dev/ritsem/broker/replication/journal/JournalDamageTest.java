@@ -236,6 +236,19 @@ class JournalDamageTest {
     }
   }
 
+  /** Its size hardly ever changes, so that does not tell. */
+  @Test
+  void aRunningStoreAcknowledgesNothingIntoACheckpointThatACopyHasReplaced() throws IOException {
+    JournalStore store = open(intact);
+    byte[] copy = intact.content(CHECKPOINT);
+    intact.lose(CHECKPOINT);
+    intact.put(CHECKPOINT, copy);
+
+    assertThat(store.isInPlace()).isFalse();
+    store.write(List.of(event("a", EVENTS_PER_ID + 1)));
+    assertThatThrownBy(store::force).isInstanceOf(BrokenLogException.class);
+  }
+
   @Test
   @Tag("pre-merge")
   void randomCombinationsWithPowerLossesDuringTheRepair() {

@@ -124,7 +124,7 @@ final class KafkaFloods {
                                   .setMaxWaitMs(LONG_MS)
                                   .setSessionEpoch(-1))),
                   Flood.of("expiring records", LogFloods::fetchExpiring),
-                  Flood.of("fetch sessions", attacker -> attacker.call(11, fetch(10_000))))),
+                  Flood.times(2_000, "fetch sessions", KafkaFloods::openWideSession))),
           entry(
               ApiKeys.METADATA,
               List.of(Flood.of("topics that create themselves", KafkaFloods::autoCreate))),
@@ -354,6 +354,14 @@ final class KafkaFloods {
                                 new FetchPartition()
                                     .setPartition(i)
                                     .setPartitionMaxBytes(LARGE)))));
+  }
+
+  /** A session with many unknown partitions would not be kept. */
+  private static void openWideSession(Attacker attacker) throws IOException {
+    create(attacker, WIDE_TOPIC, WIDE_PARTITIONS);
+    FetchRequestData request = fetch(WIDE_PARTITIONS);
+    request.topics().get(0).setTopic(WIDE_TOPIC);
+    attacker.call(11, request);
   }
 
   private static void autoCreate(Attacker attacker) throws IOException {

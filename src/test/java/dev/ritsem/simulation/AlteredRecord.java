@@ -53,6 +53,19 @@ final class AlteredRecord {
     return false;
   }
 
+  /** Restarts the brokers that do not know of a mark on their disk, so that they confirm it. */
+  static void readRestoredMarks(Cluster cluster) {
+    List<BrokerId> brokers =
+        cluster.observer().clientPartitions().stream()
+            .flatMap(partition -> DifferenceRemedy.withUnreadMark(cluster, partition))
+            .distinct()
+            .toList();
+    for (BrokerId broker : brokers) {
+      cluster.kill(broker);
+      cluster.start(broker);
+    }
+  }
+
   /** Until the earlier copies are confirmed, they have no vote. */
   static boolean areCopiesConfirmed(Cluster cluster) {
     return cluster.observer().clientPartitions().stream()

@@ -29,16 +29,28 @@ final class DifferenceRemedy {
 
   /** Whether a replica has copied records that no comparison has confirmed yet. */
   static boolean hasCopies(Cluster cluster, ObservedPartition partition) {
-    for (BrokerId broker : voters(cluster.observer().registration(partition))) {
-      SimulatedDisk disk = cluster.machine(broker).disk();
-      if (remembersCopies(cluster, partition, broker)
-          || partition.scanner(broker).directories(disk).stream()
-              .flatMap(directory -> disk.filesBelow(directory).stream())
-              .anyMatch(file -> file.toString().endsWith(".copied"))) {
-        return true;
-      }
-    }
-    return false;
+    return voters(cluster.observer().registration(partition)).stream()
+        .anyMatch(
+            broker ->
+                remembersCopies(cluster, partition, broker) || hasMark(cluster, partition, broker));
+  }
+
+  /**
+   * The brokers with a mark that a backup has brought back, and that counts from their next start.
+   */
+  static Stream<BrokerId> withUnreadMark(Cluster cluster, ObservedPartition partition) {
+    return voters(cluster.observer().registration(partition)).stream()
+        .filter(
+            broker ->
+                !remembersCopies(cluster, partition, broker)
+                    && hasMark(cluster, partition, broker));
+  }
+
+  private static boolean hasMark(Cluster cluster, ObservedPartition partition, BrokerId broker) {
+    SimulatedDisk disk = cluster.machine(broker).disk();
+    return partition.scanner(broker).directories(disk).stream()
+        .flatMap(directory -> disk.filesBelow(directory).stream())
+        .anyMatch(file -> file.toString().endsWith(".copied"));
   }
 
   private static List<BrokerId> voters(PartitionRegistration registration) {

@@ -170,6 +170,7 @@ final class Simulation {
     Convergence convergence = new Convergence(cluster, workload);
     await(convergence, log);
     if (cluster.random().nextInt(ONE_IN_ALTERED) == 0) {
+      AlteredRecord.readRestoredMarks(cluster);
       if (!runUntil(
           FINISHED_MS,
           log,

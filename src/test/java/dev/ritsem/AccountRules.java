@@ -8,6 +8,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaParameterizedType;
 import com.tngtech.archunit.junit.ArchTest;
+import dev.ritsem.broker.metadata.controller.Controller;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -63,6 +65,22 @@ class AccountRules {
                 .filter(AccountRules::isKeyedByPrincipal))
         .as("limits, turns and memory claims use RequestAccess.account()")
         .isEmpty();
+  }
+
+  /** A request without an account skips the limits and turns of clients. */
+  @ArchTest
+  static void handlers_ask_the_controller_on_behalf_of_their_client(JavaClasses classes) {
+    assertThat(handlersThatCall(classes, "ask"))
+        .isNotEmpty()
+        .isSubsetOf(handlersThatCall(classes, "onBehalfOf"));
+  }
+
+  private static List<String> handlersThatCall(JavaClasses classes, String method) {
+    return classes.get(Controller.class).getAccessesToSelf().stream()
+        .filter(access -> access.getName().equals(method))
+        .map(access -> access.getOriginOwner().getName().replaceAll("[$].*", ""))
+        .filter(name -> name.startsWith("dev.ritsem.broker.server.handler."))
+        .toList();
   }
 
   private static Stream<JavaClass> ofNode(JavaClasses classes) {

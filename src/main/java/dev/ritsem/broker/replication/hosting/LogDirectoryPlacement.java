@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogDirectoryPlacement {
   /** Bounds the memory that clients can use. */
-  private static final int WANTED_MAX = 100_000;
+  private static final int WANTED_MAX = 10_000;
 
   private final BrokerId self;
   private final List<ReplicaDirectory> directories;

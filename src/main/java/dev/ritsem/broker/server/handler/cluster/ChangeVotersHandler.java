@@ -37,13 +37,15 @@ public final class ChangeVotersHandler {
   public RequestHandler<AddRaftVoterRequestData> adding() {
     return (request, context, reply) ->
         ResponseSender.sendWhenDone(
-            controller.ask(
-                change(
-                    context,
-                    request.clusterId(),
-                    request.voterId(),
-                    request.voterDirectoryId(),
-                    true)),
+            controller
+                .onBehalfOf(context.access().client(), context.access().account())
+                .ask(
+                    change(
+                        context,
+                        request.clusterId(),
+                        request.voterId(),
+                        request.voterDirectoryId(),
+                        true)),
             status -> new AddRaftVoterResponseData(),
             refusal ->
                 new AddRaftVoterResponseData()
@@ -56,13 +58,15 @@ public final class ChangeVotersHandler {
   public RequestHandler<RemoveRaftVoterRequestData> removing() {
     return (request, context, reply) ->
         ResponseSender.sendWhenDone(
-            controller.ask(
-                change(
-                    context,
-                    request.clusterId(),
-                    request.voterId(),
-                    request.voterDirectoryId(),
-                    false)),
+            controller
+                .onBehalfOf(context.access().client(), context.access().account())
+                .ask(
+                    change(
+                        context,
+                        request.clusterId(),
+                        request.voterId(),
+                        request.voterDirectoryId(),
+                        false)),
             status -> new RemoveRaftVoterResponseData(),
             refusal ->
                 new RemoveRaftVoterResponseData()

@@ -62,7 +62,9 @@ public final class DescribeQuorumHandler implements RequestHandler<DescribeQuoru
       return;
     }
     ResponseSender.sendWhenDone(
-        controller.ask(new DescribeQuorum()),
+        controller
+            .onBehalfOf(context.access().client(), context.access().account())
+            .ask(new DescribeQuorum()),
         status -> answer(status, context.version()),
         refusal ->
             new DescribeQuorumResponseData()

@@ -47,7 +47,9 @@ public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeature
                         direction(update, context.version())))
             .toList();
     ResponseSender.sendLazilyWhenDone(
-        controller.ask(new UpdateFeatures(updates, request.validateOnly())),
+        controller
+            .onBehalfOf(context.access().client(), context.access().account())
+            .ask(new UpdateFeatures(updates, request.validateOnly())),
         changed -> done(updates, context.version()),
         UpdateFeaturesHandler::refused,
         reply);

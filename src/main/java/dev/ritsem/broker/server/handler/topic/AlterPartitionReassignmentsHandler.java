@@ -47,7 +47,10 @@ public final class AlterPartitionReassignmentsHandler
     ResponseSender.sendLazilyWhenDone(
         ControllerTimeout.within(
             request.timeoutMs(),
-            timeout -> controller.ask(new AlterReassignments(wanted, factorMayChange), timeout)),
+            timeout ->
+                controller
+                    .onBehalfOf(context.access().client(), context.access().account())
+                    .ask(new AlterReassignments(wanted, factorMayChange), timeout)),
         results ->
             answer(factorMayChange, named.answered(results, "Unable to find partition %s:%d.")),
         refusal ->

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -97,7 +98,7 @@ class MemoryExhaustionIT {
   @ParameterizedTest
   @MethodSource("floodsOfNodes")
   void requestsOfNodesStayWithinTheBudget(Flood flood) throws IOException {
-    victim.grantClusterAction();
+    victim.grantOnCluster(AclOperation.CLUSTER_ACTION);
     stateStaysWithinTheBudget(flood);
   }
 
@@ -187,6 +188,14 @@ class MemoryExhaustionIT {
               () -> routes.stream().filter(route -> !answered.contains(route)).toList().toString());
       check(siege, all);
     }
+  }
+
+  /** Without an authorizer, every client is one. */
+  @Tag("nightly")
+  @Test
+  void largeRequestsOfAnAdministratorAreHarmless() throws IOException {
+    victim.grantOnCluster(AclOperation.ALL);
+    largeRequestsOfEveryApiAreHarmless();
   }
 
   private static List<Flood.Step> largeRequests(ApiVersion served) {

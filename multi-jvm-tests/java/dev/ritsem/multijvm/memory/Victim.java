@@ -133,16 +133,13 @@ final class Victim {
                         "User:" + user, "*", AclOperation.ALL, AclPermissionType.ALLOW)));
   }
 
-  /** Lets the attacker send what nodes send to each other. */
-  void grantClusterAction() {
+  /** Gives the attacker a permission that every client has without an authorizer. */
+  void grantOnCluster(AclOperation operation) {
     AclBinding acl =
         new AclBinding(
             new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL),
             new AccessControlEntry(
-                "User:" + Attacker.USER,
-                "*",
-                AclOperation.CLUSTER_ACTION,
-                AclPermissionType.ALLOW));
+                "User:" + Attacker.USER, "*", operation, AclPermissionType.ALLOW));
     try (Admin admin = Clients.admin(node)) {
       Clients.answer(admin.createAcls(List.of(acl)).all());
     }

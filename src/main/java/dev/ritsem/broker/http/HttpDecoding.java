@@ -1,6 +1,7 @@
 package dev.ritsem.broker.http;
 
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.transport.FewHeadersFactory;
 import dev.ritsem.wire.transport.TimedReads;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -10,13 +11,9 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpConstants;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.flow.FlowControlHandler;
 
 /**
@@ -26,7 +23,6 @@ import io.netty.handler.flow.FlowControlHandler;
 final class HttpDecoding {
   private static final int REQUEST_LINE_BYTES_MAX = 8_192;
   private static final int HEADER_BYTES_MAX = 16_384;
-  private static final int HEADERS_MAX = 200;
   private static final int PART_BYTES_MAX = 65_536;
 
   /** The lines that are decoded ahead of the connection's handler. */
@@ -182,26 +178,6 @@ final class HttpDecoding {
         }
       }
       return end;
-    }
-  }
-
-  private static final class FewHeadersFactory implements HttpHeadersFactory {
-    @Override
-    public HttpHeaders newHeaders() {
-      return new DefaultHttpHeaders() {
-        @Override
-        public HttpHeaders add(CharSequence name, Object value) {
-          if (size() >= HEADERS_MAX) {
-            throw new TooLongHttpHeaderException("too many headers");
-          }
-          return super.add(name, value);
-        }
-      };
-    }
-
-    @Override
-    public HttpHeaders newEmptyHeaders() {
-      return newHeaders();
     }
   }
 }

@@ -2,7 +2,7 @@ package dev.ritsem.service.connect;
 
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.config.Settings;
-import dev.ritsem.base.limit.BoundedBody;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpMethod;
 import dev.ritsem.broker.http.HttpReply;
@@ -11,22 +11,20 @@ import dev.ritsem.broker.http.UserLimit;
 import dev.ritsem.broker.http.UserMemory;
 import dev.ritsem.client.internal.connect.WorkerCredentials;
 import dev.ritsem.client.internal.connect.WorkerEndpoints;
-import dev.ritsem.client.internal.connect.WorkerHttp;
+import dev.ritsem.wire.transport.BoundedLog;
+import dev.ritsem.wire.transport.OneShotHttp;
+import dev.ritsem.wire.transport.OneShotHttp.Incoming;
+import dev.ritsem.wire.transport.OneShotHttp.Outgoing;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -36,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>A worker gets the request with its own password, and not with the credentials of the user.
  */
 final class ConnectWorkers {
-  private static final Logger log = LoggerFactory.getLogger(ConnectWorkers.class);
+  private static final BoundedLog log =
+      new BoundedLog(LoggerFactory.getLogger(ConnectWorkers.class), SystemClock.INSTANCE);
 
   /** A worker itself gives up after 90 s. */
   private static final Duration TIMEOUT = Duration.ofSeconds(95);
@@ -103,32 +102,17 @@ final class ConnectWorkers {
           "This node cannot reach a Kafka Connect worker at %s. Start one with 'ritsem connect start', or correct ritsem.connect.workers"
               .formatted(String.join(", ", workers)));
     }
-    HttpRequest.Builder builder =
-        HttpRequest.newBuilder(URI.create("http://" + workers.get(index) + path));
-    WorkerEndpoints.credentials(settings.get()).ifPresent(known -> known.authorize(builder));
-    HttpRequest request =
-        builder
-            .timeout(limit)
-            .header("Content-Type", HttpReply.JSON)
-            .header("Accept", HttpReply.JSON)
-            .method(
-                method.name(),
-                body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
-            .build();
-    CompletableFuture<HttpResponse<byte[]>> response =
-        WorkerHttp.CLIENT.sendAsync(
-            request, head -> new BoundedBody(RESPONSE_BYTES_MAX, limit, held::add));
-    return response
-        .copy()
-        // The limit of the request ends with the headers of the response.
-        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((done, failure) -> response.cancel(true))
+    Map<String, String> headers =
+        new HashMap<>(Map.of("Content-Type", HttpReply.JSON, "Accept", HttpReply.JSON));
+    WorkerEndpoints.credentials(settings.get()).ifPresent(known -> known.authorize(headers::put));
+    URI url = URI.create("http://" + workers.get(index) + path);
+    return new OneShotHttp(limit, RESPONSE_BYTES_MAX, held::add)
+        .send(new Outgoing(method.name(), url, headers, ByteBuffer.wrap(body)))
         .thenApply(ConnectWorkers::document)
         .exceptionallyCompose(
             failure -> {
               Throwable cause = CompletionCause.of(failure);
-              if (cause instanceof ConnectException
-                  || cause instanceof HttpConnectTimeoutException) {
+              if (cause instanceof ConnectException) {
                 // The worker has not got the request.
                 return send(workers, index + 1, method, path, body, held);
               }
@@ -140,7 +124,8 @@ final class ConnectWorkers {
                         UNAVAILABLE,
                         "This node has no memory for the response of the Kafka Connect worker. The request may have been applied.");
               }
-              log.warn("Kafka Connect at {} does not respond", workers.get(index), failure);
+              log.warn(
+                  "Request to Kafka Connect at %s failed: %s".formatted(workers.get(index), cause));
               return CompletableFuture.failedFuture(
                   new HttpException(
                       UNAVAILABLE,
@@ -149,15 +134,14 @@ final class ConnectWorkers {
   }
 
   /** The type is always JSON, so that no page comes from another server. */
-  private static HttpReply.Document document(HttpResponse<byte[]> response) {
-    if (response.statusCode() == UNAUTHORIZED) {
+  private static HttpReply.Document document(Incoming response) {
+    if (response.status() == UNAUTHORIZED) {
       return new HttpException(
               UNAVAILABLE,
               "The worker rejected this node's password. Set %s to match the worker's %s"
                   .formatted(WorkerEndpoints.PASSWORD, WorkerCredentials.FILE))
           .document();
     }
-    return new HttpReply.Document(
-        response.statusCode(), HttpReply.JSON, ByteBuffer.wrap(response.body()), Map.of());
+    return new HttpReply.Document(response.status(), HttpReply.JSON, response.body(), Map.of());
   }
 }

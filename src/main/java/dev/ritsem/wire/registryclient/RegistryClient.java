@@ -201,17 +201,19 @@ public final class RegistryClient {
     return http.sendAsync(request(url, path, null), RegistryClient::body)
         .handle(
             (response, failure) -> {
+              byte[] body = failure == null ? response.body().take() : new byte[0];
               if (failure == null && response.statusCode() == OK) {
-                byte[] body = response.body();
                 return CompletableFuture.completedFuture(
                     new SchemaLookup.Response(body.length, () -> JSON.readTree(body)));
               }
               IOException error =
-                  failure == null ? error(response) : noResponse(url, CompletionCause.of(failure));
+                  failure == null
+                      ? error(response.statusCode(), body)
+                      : noResponse(url, CompletionCause.of(failure));
               return isFinal(error) || index == urls.size() - 1
                   ? CompletableFuture.completedFuture(
                       new SchemaLookup.Response(
-                          failure == null ? response.body().length : 0,
+                          body.length,
                           () -> {
                             throw error;
                           }))
@@ -250,16 +252,17 @@ public final class RegistryClient {
 
   private JsonNode call(URI url, String path, @Nullable JsonNode posted)
       throws IOException, InterruptedException {
-    HttpResponse<byte[]> response;
+    HttpResponse<BoundedBody> response;
     try {
       response = http.send(request(url, path, posted), RegistryClient::body);
     } catch (IOException e) {
       throw noResponse(url, e);
     }
+    byte[] body = response.body().take();
     if (response.statusCode() != OK) {
-      throw error(response);
+      throw error(response.statusCode(), body);
     }
-    return JSON.readTree(response.body());
+    return JSON.readTree(body);
   }
 
   private HttpRequest request(URI url, String path, @Nullable JsonNode posted) {
@@ -288,13 +291,12 @@ public final class RegistryClient {
         cause);
   }
 
-  private static IOException error(HttpResponse<byte[]> response) {
-    int status = response.statusCode();
+  private static IOException error(int status, byte[] body) {
     IOException failure =
         status == NOT_FOUND
             ? new FileNotFoundException("not found in the schema registry")
             : new IOException("the schema registry responded with status " + status);
-    failure.initCause(refusal(status, response.body()));
+    failure.initCause(refusal(status, body));
     return failure;
   }
 

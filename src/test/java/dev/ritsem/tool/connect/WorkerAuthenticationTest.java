@@ -106,7 +106,7 @@ class WorkerAuthenticationTest {
 
   private static String authorization(String password) {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://localhost"));
-    new WorkerCredentials(password).authorize(request);
+    new WorkerCredentials(password).authorize(request::header);
     return request.build().headers().firstValue("Authorization").orElseThrow();
   }
 }

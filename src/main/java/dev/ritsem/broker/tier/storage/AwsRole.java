@@ -10,7 +10,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -186,21 +185,19 @@ final class AwsRole {
 
   /** The body of the response; empty if there is nothing at the address. */
   private String send(HttpRequest.Builder request) throws IOException, InterruptedException {
-    HttpResponse<String> response =
+    HttpResponse<BoundedBody> response =
         http.send(
             request.timeout(RESPONSE_LIMIT).build(),
-            head ->
-                BodySubscribers.mapping(
-                    new BoundedBody(RESPONSE_BYTES_MAX, RESPONSE_LIMIT),
-                    bytes -> new String(bytes, StandardCharsets.UTF_8)));
+            head -> new BoundedBody(RESPONSE_BYTES_MAX, RESPONSE_LIMIT));
+    String body = new String(response.body().take(), StandardCharsets.UTF_8);
     if (response.statusCode() == NOT_FOUND) {
       return "";
     }
     if (response.statusCode() != OK) {
       throw new IOException(
           "%s rejected the request for IAM role credentials with status %s: %s"
-              .formatted(response.uri().getHost(), response.statusCode(), response.body()));
+              .formatted(response.uri().getHost(), response.statusCode(), body));
     }
-    return response.body();
+    return body;
   }
 }

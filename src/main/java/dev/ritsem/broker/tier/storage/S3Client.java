@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -99,7 +100,7 @@ final class S3Client implements AutoCloseable {
    *
    * @param deadlineNanos after which no attempt begins or continues
    */
-  HttpResponse<byte[]> send(S3Request request, long deadlineNanos) throws RemoteStorageException {
+  S3Response send(S3Request request, long deadlineNanos) throws RemoteStorageException {
     String bodySha256 = sha256(request.body());
     return repeat(request, deadlineNanos, () -> attempt(request, bodySha256, deadlineNanos));
   }
@@ -113,6 +114,9 @@ final class S3Client implements AutoCloseable {
   InputStream open(S3Request range, long deadlineNanos) throws RemoteStorageException {
     return repeat(range, deadlineNanos, () -> connect(range));
   }
+
+  @SuppressWarnings("ArrayRecordComponent") // Responses are never compared.
+  record S3Response(HttpHeaders headers, byte[] body) {}
 
   private interface Attempt<T> {
     T run() throws RemoteStorageException, IOException, InterruptedException;
@@ -146,8 +150,7 @@ final class S3Client implements AutoCloseable {
   }
 
   /** Sends a request once, also while the storage closes. */
-  HttpResponse<byte[]> sendOnce(S3Request request, long deadlineNanos)
-      throws RemoteStorageException {
+  S3Response sendOnce(S3Request request, long deadlineNanos) throws RemoteStorageException {
     return once(request, () -> attempt(request, sha256(request.body()), deadlineNanos));
   }
 
@@ -167,14 +170,14 @@ final class S3Client implements AutoCloseable {
     }
   }
 
-  private HttpResponse<byte[]> attempt(S3Request request, String bodySha256, long deadlineNanos)
+  private S3Response attempt(S3Request request, String bodySha256, long deadlineNanos)
       throws RemoteStorageException, IOException, InterruptedException {
     AtomicLong progress = new AtomicLong();
     HttpRequest.Builder signed =
         HttpRequest.newBuilder(request.uri())
             .method(request.method(), publisher(request.body(), progress));
     sign(request, bodySha256).forEach(signed::header);
-    CompletableFuture<HttpResponse<byte[]>> response =
+    CompletableFuture<HttpResponse<BoundedBody>> response =
         http.sendAsync(signed.build(), info -> new BoundedBody(MESSAGE_BYTES_MAX, progress));
     running.put(progress, response);
     try {
@@ -277,8 +280,10 @@ final class S3Client implements AutoCloseable {
     }
   }
 
-  private HttpResponse<byte[]> await(
-      CompletableFuture<HttpResponse<byte[]>> response, AtomicLong progress, long deadlineNanos)
+  private HttpResponse<BoundedBody> await(
+      CompletableFuture<HttpResponse<BoundedBody>> response,
+      AtomicLong progress,
+      long deadlineNanos)
       throws IOException, InterruptedException {
     long before = 0;
     while (true) {
@@ -301,9 +306,9 @@ final class S3Client implements AutoCloseable {
     }
   }
 
-  private HttpResponse<byte[]> check(S3Request request, HttpResponse<byte[]> response)
+  private S3Response check(S3Request request, HttpResponse<BoundedBody> response)
       throws RemoteStorageException, IOException {
-    byte[] body = response.body();
+    byte[] body = response.body().take();
     // S3 may begin its response before it knows the result.
     if (response.statusCode() >= REDIRECT
         || (request.responseBytes() == S3Request.ANY
@@ -315,7 +320,7 @@ final class S3Client implements AutoCloseable {
           String.format(
               Locale.ROOT, "%,d bytes instead of %,d", body.length, request.responseBytes()));
     }
-    return response;
+    return new S3Response(response.headers(), body);
   }
 
   /** Cancels all requests; a download that waits for its server ends at its limit. */

@@ -2,7 +2,6 @@ package dev.ritsem.broker.tier.storage;
 
 import dev.ritsem.base.time.Clock;
 import java.io.InputStream;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
@@ -63,7 +62,7 @@ final class S3Store implements ObjectStore {
     }
   }
 
-  private static String required(HttpResponse<byte[]> response, String element)
+  private static String required(S3Client.S3Response response, String element)
       throws RemoteStorageException {
     return S3Error.element(response.body(), element)
         .orElseThrow(() -> new RemoteStorageException("the S3 response has no element " + element));
@@ -76,7 +75,7 @@ final class S3Store implements ObjectStore {
     for (long position = 0; position < content.length(); position += partBytes) {
       ByteSource part = content.slice(position, Math.min(partBytes, content.length() - position));
       String parameters = "partNumber=%s&%s".formatted(number, uploadId(upload));
-      HttpResponse<byte[]> response =
+      S3Client.S3Response response =
           client.send(S3Request.of("PUT", bucket.object(name, parameters), part), deadline);
       list.append(
           "<Part><PartNumber>%s</PartNumber><ETag>%s</ETag></Part>"

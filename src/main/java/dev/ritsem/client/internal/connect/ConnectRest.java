@@ -7,19 +7,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.ritsem.base.limit.BoundedBody;
 import dev.ritsem.client.internal.diagnostics.ConnectorStatus;
 import dev.ritsem.wire.schema.UntrustedJson;
+import dev.ritsem.wire.transport.OneShotHttp;
+import dev.ritsem.wire.transport.OneShotHttp.Incoming;
+import dev.ritsem.wire.transport.OneShotHttp.Outgoing;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -77,6 +77,8 @@ public final class ConnectRest {
   private final int responseBytesMax;
   private final LongConsumer memory;
 
+  private record WorkerText(int status, String body) {}
+
   /**
    * @param url such as {@code http://127.0.0.1:8083}
    * @param credentials null for a worker that needs none
@@ -108,9 +110,9 @@ public final class ConnectRest {
    */
   public boolean isReady() throws InterruptedException {
     try {
-      HttpResponse<String> health = response("GET", "/health", null, HEALTH_TIMEOUT);
+      WorkerText health = response("GET", "/health", null, HEALTH_TIMEOUT);
       JsonNode result = parse(health.body());
-      return health.statusCode() < FIRST_ERROR
+      return health.status() < FIRST_ERROR
           && result != null
           && result.path("status").asText().equals("healthy");
     } catch (IOException e) {
@@ -251,18 +253,18 @@ public final class ConnectRest {
 
   private JsonNode call(String method, String path, @Nullable JsonNode body)
       throws IOException, InterruptedException {
-    HttpResponse<String> response = response(method, path, body, TIMEOUT);
+    WorkerText response = response(method, path, body, TIMEOUT);
     for (int i = 1; i < ATTEMPTS && isRebalancing(response); i++) {
       new CompletableFuture<Void>().completeOnTimeout(null, PAUSE_MS, TimeUnit.MILLISECONDS).join();
       response = response(method, path, body, TIMEOUT);
     }
     JsonNode result = parse(response.body());
-    if (response.statusCode() >= FIRST_ERROR) {
+    if (response.status() >= FIRST_ERROR) {
       String message = result == null ? "" : result.path("message").asText();
       throw new ConnectRestException(
-          response.statusCode(),
+          response.status(),
           message.isBlank()
-              ? "%s responds %s".formatted(url, response.statusCode())
+              ? "%s responds %s".formatted(url, response.status())
               : ConnectorStatus.reason(message));
     }
     if (result == null) {
@@ -272,29 +274,22 @@ public final class ConnectRest {
   }
 
   /** A worker uses the same status for a rebalance and for a name that is taken. */
-  private static boolean isRebalancing(HttpResponse<String> response) {
-    return response.statusCode() == CONFLICT && !response.body().contains(" already exists");
+  private static boolean isRebalancing(WorkerText response) {
+    return response.status() == CONFLICT && !response.body().contains(" already exists");
   }
 
-  private HttpResponse<String> response(
-      String method, String path, @Nullable JsonNode body, Duration timeout)
+  private WorkerText response(String method, String path, @Nullable JsonNode body, Duration timeout)
       throws IOException, InterruptedException {
-    HttpRequest.Builder request = HttpRequest.newBuilder(url.resolve(path));
+    Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/json"));
     if (credentials != null) {
-      credentials.authorize(request);
+      credentials.authorize(headers::put);
     }
-    return WorkerHttp.CLIENT.send(
-        request
-            .timeout(timeout)
-            .header("Content-Type", "application/json")
-            .method(
-                method,
-                body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString()))
-            .build(),
-        head ->
-            BodySubscribers.mapping(
-                new BoundedBody(responseBytesMax, timeout, memory),
-                bytes -> new String(bytes, StandardCharsets.UTF_8)));
+    ByteBuffer bytes = StandardCharsets.UTF_8.encode(body == null ? "" : body.toString());
+    Incoming response =
+        new OneShotHttp(timeout, responseBytesMax, memory)
+            .call(new Outgoing(method, url.resolve(path), headers, bytes));
+    return new WorkerText(
+        response.status(), new String(response.body().array(), StandardCharsets.UTF_8));
   }
 
   /** Null if it is something else, such as a page of another server. */

@@ -2,13 +2,13 @@ package dev.ritsem.client.internal.connect;
 
 import java.io.IOException;
 import java.io.Reader;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.BiConsumer;
 
 /**
  * The one password of a cluster of workers: for their REST API, and for their user in the cluster.
@@ -39,10 +39,10 @@ public record WorkerCredentials(String password) {
     return Optional.of(new WorkerCredentials(password));
   }
 
-  /** Adds them to a request for a worker. */
-  public void authorize(HttpRequest.Builder request) {
+  /** Adds them to the headers of a request for a worker. */
+  public void authorize(BiConsumer<String, String> headers) {
     byte[] login = (USER + ":" + password).getBytes(StandardCharsets.UTF_8);
-    request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+    headers.accept("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
   }
 
   @Override

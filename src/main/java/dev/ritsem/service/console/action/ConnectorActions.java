@@ -17,7 +17,6 @@ import dev.ritsem.service.console.action.ConsoleActions.Parts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
-import java.net.http.HttpConnectTimeoutException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -244,7 +243,7 @@ final class ConnectorActions {
         return request.send(worker);
       } catch (ConnectRestException e) {
         throw HttpException.badRequest("Kafka Connect rejected the request: " + e.getMessage());
-      } catch (ConnectException | HttpConnectTimeoutException e) {
+      } catch (ConnectException e) {
         // This worker did not receive the request, so it is safe to try the next one.
       } catch (IOException e) {
         throw new HttpException(

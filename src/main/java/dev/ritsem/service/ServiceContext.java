@@ -118,7 +118,10 @@ public interface ServiceContext {
   /** Adds a change to the {@link #history}. */
   CompletionStage<?> record(RecordedChange change);
 
-  /** Answers a call of Ritsem's own API. The function gets the user, and runs on an event loop. */
+  /**
+   * Answers a call of Ritsem's own API. The function gets the user, runs in its turn, and must not
+   * block.
+   */
   <Q, R> void answer(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer);
 

@@ -139,7 +139,7 @@ final class FrontEnd {
             parts.memory(), parts.images(), parts.replicas(), cluster.scenario()::settings),
         List::of,
         new Metrics(),
-        new RequestHandlers(),
+        new RequestHandlers(machine.clock()),
         shutdown);
   }
 

@@ -15,6 +15,9 @@ public final class ClientNames {
   /** As in the longest name of a topic. */
   private static final int QUOTED_CHARACTERS_MAX = 249;
 
+  /** Enough for a list of the faults of a schema or a connector. */
+  private static final int MESSAGE_CHARACTERS_MAX = 10_000;
+
   private static final int ACCOUNT_CHARACTERS_MAX = 128;
   private static final int ACCOUNT_HASH_BYTES = 16;
 
@@ -46,6 +49,15 @@ public final class ClientNames {
             .collect(Collectors.joining(separator));
     int rest = names.size() - QUOTED_NAMES_MAX;
     return rest > 0 ? first + " and " + rest + " more" : first;
+  }
+
+  /** The beginning of a long error message, which may quote megabytes of a request. */
+  public static String shortened(String message) {
+    if (message.length() <= MESSAGE_CHARACTERS_MAX) {
+      return message;
+    }
+    boolean splitsPair = Character.isLowSurrogate(message.charAt(MESSAGE_CHARACTERS_MAX));
+    return message.substring(0, MESSAGE_CHARACTERS_MAX - (splitsPair ? 1 : 0)) + "…";
   }
 
   /** The beginning of a name that is too long; others are kept as they are. */

@@ -4,6 +4,7 @@ import dev.ritsem.base.ShellWords;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.HeapExhaustion;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.security.access.RequestAccess;
@@ -57,7 +58,7 @@ public final class HttpException extends RuntimeException {
   }
 
   private HttpException(int status, int code, String message, Map<String, String> headers) {
-    super(message, null, false, false);
+    super(ClientNames.shortened(String.valueOf(message)), null, false, false);
     this.status = status;
     this.code = code;
     this.headers = headers;

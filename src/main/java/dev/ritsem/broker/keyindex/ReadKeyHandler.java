@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The handler of {@code ReadKey}: returns a page of a key's committed records. Thread-safe. */
@@ -76,7 +77,8 @@ public final class ReadKeyHandler {
    *
    * @param owner accounts take turns
    */
-  public CompletionStage<KeyPage> read(KeyRead read, RequestContext context, String owner) {
+  public CompletionStage<KeyPage> read(
+      KeyRead read, RequestContext context, String owner, BooleanSupplier isAbandoned) {
     if (read.key().length > KeySequences.KEY_BYTES_MAX) {
       throw WireException.invalidRequest(
           "The key must not be longer than %s bytes.".formatted(KeySequences.KEY_BYTES_MAX));
@@ -89,7 +91,7 @@ public final class ReadKeyHandler {
               .formatted(read.topic(), KeySequences.TOPIC_CONFIG));
     }
     CompletionStage<KeyLookup> lookup = KeyIndexExtension.find(partition, read, owner);
-    Call call = new Call(context, owner, readersOf(partition));
+    Call call = new Call(context, owner, readersOf(partition), isAbandoned);
     Callbacks.onComplete(
         lookup.thenCompose(call::answer),
         (answered, failure) -> {
@@ -114,13 +116,15 @@ public final class ReadKeyHandler {
   private final class Call {
     private final String owner;
     private final FairExecutor readers;
+    private final BooleanSupplier isAbandoned;
     private final Executor loop;
     private final CompletableFuture<Optional<KeyPage>> page = new CompletableFuture<>();
 
     /** The page, or nothing at the deadline. */
     private final CompletableFuture<Optional<KeyPage>> inTime;
 
-    Call(RequestContext context, String owner, FairExecutor readers) {
+    Call(RequestContext context, String owner, FairExecutor readers, BooleanSupplier isAbandoned) {
+      this.isAbandoned = isAbandoned;
       this.readers = readers;
       this.owner = owner;
       this.loop = context.connection().eventLoop();
@@ -148,6 +152,9 @@ public final class ReadKeyHandler {
     }
 
     private CompletionStage<Void> readOrWait(LocatedPage located) {
+      if (isAbandoned.getAsBoolean()) {
+        page.complete(Optional.empty());
+      }
       if (inTime.isDone()) {
         return CompletableFuture.completedFuture(null);
       }

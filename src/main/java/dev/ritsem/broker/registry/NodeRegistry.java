@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -129,7 +130,13 @@ public final class NodeRegistry {
    * @param user whose permissions apply
    * @param payer the account in whose turn and share it is answered: a node calls for many users
    */
-  private record Caller(RequestAccess user, String payer) {}
+  private record Caller(RequestAccess user, String payer, BooleanSupplier isAbandoned) {
+    void requirePresent() {
+      if (isAbandoned.getAsBoolean()) {
+        throw RegistryException.timedOut("The connection has closed.");
+      }
+    }
+  }
 
   /** A call on its way to the leader, for a user, until a time. */
   private record Open(
@@ -141,16 +148,17 @@ public final class NodeRegistry {
    * @param user may do less than this node
    */
   public CompletionStage<RegistryReply> answer(RegistryCall call, RequestAccess user) {
-    return answer(call, user, user.account());
+    return answer(call, user, user.account(), () -> false);
   }
 
-  /** The same in the turn of another account. */
-  CompletionStage<RegistryReply> answer(RegistryCall call, RequestAccess user, String payer) {
+  /** The same in the turn of another account, and not begun once its client has gone. */
+  CompletionStage<RegistryReply> answer(
+      RegistryCall call, RequestAccess user, String payer, BooleanSupplier isAbandoned) {
     RegistryReply known = recent.find(call, user, acls());
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
-    return answer(call, new Caller(user, payer), operations());
+    return answer(call, new Caller(user, payer, isAbandoned), operations());
   }
 
   /**
@@ -160,7 +168,7 @@ public final class NodeRegistry {
    */
   CompletionStage<RegistryReply> answerBroker(
       RegistryCall call, RequestAccess client, String payer) {
-    return answer(call, new Caller(client, payer), ValidationReads.ALL);
+    return answer(call, new Caller(client, payer, () -> false), ValidationReads.ALL);
   }
 
   private CompletionStage<RegistryReply> answer(
@@ -177,8 +185,9 @@ public final class NodeRegistry {
    *
    * @return fails with NOT_COORDINATOR if this node does not lead the topic
    */
-  CompletionStage<RegistryReply> answerHere(RegistryCall call, RequestAccess user, String payer) {
-    Caller caller = new Caller(user, payer);
+  CompletionStage<RegistryReply> answerHere(
+      RegistryCall call, RequestAccess user, String payer, BooleanSupplier isAbandoned) {
+    Caller caller = new Caller(user, payer, isAbandoned);
     return counted(
         call,
         caller,
@@ -257,6 +266,7 @@ public final class NodeRegistry {
     RequestAccess user = open.caller().user();
     return forwarded
         .acquireWhenFree(owner, FORWARDED_OF_USER_MAX, workers(open.caller()))
+        .thenRun(open.caller()::requirePresent)
         .thenCompose(
             acquired ->
                 parts
@@ -333,9 +343,11 @@ public final class NodeRegistry {
     AttemptExecutor workers = new CallWorkers(workers(caller), memory);
     return workers
         .attempt(
-            () ->
-                session(call, operation, caller, stored, workers, memory)
-                    .attempt(operation.answer()))
+            () -> {
+              caller.requirePresent();
+              return session(call, operation, caller, stored, workers, memory)
+                  .attempt(operation.answer());
+            })
         .thenCompose(reply -> reply);
   }
 

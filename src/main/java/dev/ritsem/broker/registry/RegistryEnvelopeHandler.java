@@ -36,8 +36,13 @@ public final class RegistryEnvelopeHandler implements RequestHandler<EnvelopeReq
 
     boolean isPassedOn = request.requestPrincipal() != null;
     CompletionStage<RegistryReply> answer =
-        isPassedOn ? registry.answerHere(call, user, payer) : registry.answer(call, user, payer);
-    Callbacks.onComplete(answer, (answered, failure) -> reply.send(response(answered, failure)));
+        isPassedOn
+            ? registry.answerHere(call, user, payer, reply::isAbandoned)
+            : registry.answer(call, user, payer, reply::isAbandoned);
+    Callbacks.onComplete(
+        answer,
+        (answered, failure) ->
+            reply.send(response(reply.isAbandoned() ? null : answered, failure)));
   }
 
   private static EnvelopeResponseData response(

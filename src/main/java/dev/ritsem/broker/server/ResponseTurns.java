@@ -14,10 +14,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Limits how many responses coordinators and partitions build for one user at a time. Such a
- * response can be as large as the state that it describes, and is charged only when it is complete.
- * Other requests wait for their turn, charged as requests. When their connection is lost, they
- * leave the queue and end without their handler. Thread-safe.
+ * Limits how many responses coordinators, partitions and services build for one user at a time.
+ * Such a response can be as large as the state that it describes, and is charged only when it is
+ * complete. Other requests wait for their turn, charged as requests. When their connection is lost,
+ * they leave the queue and end without their handler. Thread-safe.
  */
 public final class ResponseTurns {
   private static final int AT_A_TIME = 2;
@@ -38,19 +38,18 @@ public final class ResponseTurns {
   private final Limiter<Queue> inWork = new Limiter<>();
 
   /**
-   * @param group empty unless the request is for the offsets of one group, which consumers wait for
+   * @param subject the group of a request for the offsets of one group, which consumers wait for,
+   *     or the name of a call; otherwise empty
    */
-  private record Queue(String account, String group) implements Comparable<Queue> {
+  private record Queue(String account, String subject) implements Comparable<Queue> {
     private static final Comparator<Queue> ORDER =
-        Comparator.comparing(Queue::account).thenComparing(Queue::group);
+        Comparator.comparing(Queue::account).thenComparing(Queue::subject);
 
     @Override
     public int compareTo(Queue other) {
       return ORDER.compare(this, other);
     }
   }
-
-  private ResponseTurns() {}
 
   /** Makes the handlers of such responses take turns. */
   public static void addTo(Map<ApiKeys, RequestHandler<?>> handlers) {
@@ -64,8 +63,15 @@ public final class ResponseTurns {
   }
 
   private <Q extends ApiMessage> RequestHandler<Q> around(RequestHandler<Q> handler) {
+    return (request, context, reply) ->
+        around(reply.account(), groupOf(request), handler).handle(request, context, reply);
+  }
+
+  /** The same handler in the turns that an account has for one subject. */
+  public <Q extends ApiMessage> RequestHandler<Q> around(
+      String account, String subject, RequestHandler<Q> handler) {
+    Queue queue = new Queue(account, subject);
     return (request, context, reply) -> {
-      Queue queue = new Queue(reply.account(), groupOf(request));
       Consumer<Reply> handling = to -> handle(handler, request, context, to);
       if (inWork.tryAcquire(queue, 1, Long.MAX_VALUE, AT_A_TIME)) {
         handling.accept(new Turn(queue, reply));

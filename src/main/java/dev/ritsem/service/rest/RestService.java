@@ -52,19 +52,17 @@ public final class RestService implements Service {
                     threads,
                     new UserThreads(decoding, THREADS, node.clock()::threadCpuNanos)));
     node.serve("records over HTTP", PORT, PREFIX, prefix -> paths.get().below(prefix));
-    // A forwarded call can be the first use, and arrives on an event loop of the broker.
     node.answer(
         ConsumerCall.CALL,
-        (call, user) ->
-            CompletableFuture.supplyAsync(() -> paths.get().begin(call, user), threads));
+        (call, user) -> CompletableFuture.completedFuture(paths.get().begin(call, user)));
     node.answer(
         ForwardedConsumerCalls.REPLY,
         (ticket, user) ->
-            CompletableFuture.supplyAsync(() -> paths.get().forwarded().progress(ticket), threads));
+            CompletableFuture.completedFuture(
+                paths.get().forwarded().progress(ticket, user.account())));
     node.answer(
         ForwardedConsumerCalls.RECEIPT,
-        (receipt, user) ->
-            CompletableFuture.supplyAsync(() -> paths.get().forwarded().end(receipt), threads));
+        (receipt, user) -> CompletableFuture.completedFuture(paths.get().forwarded().end(receipt)));
     node.onStop(
         "records over HTTP",
         () ->

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param permission the operation that the caller needs an ACL for: on the topic if the call reads
  *     records, and otherwise on the cluster
- * @param requestBytesMax the limit of a request, whose JSON is read on an event loop
+ * @param requestBytesMax the limit of a request, whose JSON is read in one step
  */
 public record RitsemCall<Q, R>(
     String name,

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.registryclient;
 
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.wire.schema.CompatibilityLevel;
 import dev.ritsem.wire.schema.CompatibilityPolicy;
 import java.util.List;
@@ -23,7 +24,7 @@ public final class RegistryException extends RuntimeException {
   private final int code;
 
   public RegistryException(int status, int code, String message) {
-    super(message, null, false, false);
+    super(ClientNames.shortened(String.valueOf(message)), null, false, false);
     this.status = status;
     this.code = code;
   }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.wire.registryclient.RegistryException;
+import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.routing.Responses;
 import java.nio.ByteBuffer;
@@ -32,6 +34,18 @@ class HttpFaultTest {
         new Responses<>(Map.of(), Map.of("group", new TimeoutException("5 s")));
 
     assertThat(HttpException.of(catchThrowable(responses::all)).status()).isEqualTo(503);
+  }
+
+  @Test
+  void aMessageQuotesOnlyTheBeginningOfAHugeInput() {
+    String message = "unknown: " + "😀".repeat(1_000_000);
+
+    assertThat(HttpException.badRequest(message).getMessage())
+        .startsWith("unknown: ")
+        .endsWith("😀…")
+        .hasSizeLessThan(11_000);
+    assertThat(RegistryReply.of(RegistryException.badLevel(message)).body().remaining())
+        .isLessThan(100_000);
   }
 
   @Test

@@ -49,6 +49,7 @@ class ReadKeyHandlerTest {
       partitions.add(
           new TopicIdPartition(new TopicId(1, 1), "topic", 0),
           LogConfig.defaults().with(TopicSettings.KEY_INDEX, true));
+  private boolean isAbandoned;
 
   private ReadKeyHandler handler(long locatedBytesMax, int valueBytes) {
     return handler(locatedBytesMax, valueBytes, Integer.MAX_VALUE);
@@ -165,6 +166,16 @@ class ReadKeyHandlerTest {
   }
 
   @Test
+  void aPageIsNotReadForAClientThatHasGone() {
+    CompletableFuture<KeyPage> page = read(handler(Long.MAX_VALUE, 1), "greedy");
+    isAbandoned = true;
+
+    runReaders();
+
+    assertThat(page).isCompletedExceptionally();
+  }
+
+  @Test
   void aKeyThatCannotBeStoredIsRefused() {
     ReadKeyHandler handler = handler(Long.MAX_VALUE, 1);
 
@@ -209,7 +220,8 @@ class ReadKeyHandlerTest {
         .read(
             new KeyRead("topic", 0, key, 1, 1, 1, false),
             new RequestContext(connection, ApiKeys.ENVELOPE, (short) 0, 1, user, false),
-            user)
+            user,
+            () -> isAbandoned)
         .toCompletableFuture();
   }
 }

@@ -113,13 +113,14 @@ class ForwardedCallsTest {
 
     List<CompletionStage<RegistryReply>> calls = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      calls.add(registry.answerHere(SUBJECTS, ada, "ada"));
+      calls.add(registry.answerHere(SUBJECTS, ada, "ada", () -> false));
     }
     assertThat(asked).hasSize(4);
     calls.add(
-        registry.answerHere(SUBJECTS, new RequestAccess(new SomeRequest("bob"), null), "bob"));
+        registry.answerHere(
+            SUBJECTS, new RequestAccess(new SomeRequest("bob"), null), "bob", () -> false));
     assertThat(asked).hasSize(5);
-    calls.add(registry.answerHere(SUBJECTS, ada, "another payer"));
+    calls.add(registry.answerHere(SUBJECTS, ada, "another payer", () -> false));
     assertThat(asked).hasSize(6);
 
     for (int i = 0; i < calls.size(); i++) {
@@ -127,6 +128,12 @@ class ForwardedCallsTest {
       awaitAsserted(() -> assertThat(asked).hasSizeGreaterThan(next));
       asked.get(i).reply().refuse(ErrorCode.NOT_COORDINATOR, null);
     }
+  }
+
+  @Test
+  void aCallIsNotForwardedForAClientThatHasGone() throws Exception {
+    assertThat(text(leader.registry().answer(SUBJECTS, ada, "ada", () -> true))).contains("closed");
+    assertThat(leader.asked).isEmpty();
   }
 
   /** It does not depend on the user's permissions. */

@@ -440,7 +440,10 @@ class RegisteredSchemasTest {
             Map.of("subject", "s"),
             Map.of(),
             RegistryInMemory.body(schema));
-    return registry.answer(call, ada, payer).thenApply(RegistryReply::status).toCompletableFuture();
+    return registry
+        .answer(call, ada, payer, () -> false)
+        .thenApply(RegistryReply::status)
+        .toCompletableFuture();
   }
 
   /** Each expensive record is abandoned at least once, and is still reported once. */

@@ -65,7 +65,7 @@ class WaitingChangesTest {
     for (int user = 0; user < 5; user++) {
       RequestAccess access = new RequestAccess(new SomeRequest("user" + user), null);
       states.isRead = true;
-      waiting.add(registry.answerHere(call, access, access.account()));
+      waiting.add(registry.answerHere(call, access, access.account(), () -> false));
       while (states.isRead) {
         tasks.remove().run();
       }

@@ -2,6 +2,7 @@ package dev.ritsem.service.console;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.server.ClientConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
@@ -315,7 +316,7 @@ public final class FaultyCluster implements BrokerClient {
   private RitsemCallHandler calls(int node) {
     ClientConnection client =
         new ClientConnection("User:ada", "shop-" + node, "10.0.0.1", "", 1, 1, 1);
-    return new RitsemCallHandler()
+    return new RitsemCallHandler(new UserThreads(Runnable::run, 1, () -> 0))
         .add(
             RitsemCalls.DESCRIBE_CONSOLE,
             request -> new ConsoleReport(consoles.getOrDefault(node, ""), samples(node)))

@@ -168,7 +168,7 @@ class ForwardedCallsSimulationTest
         return calls.begin("ada", receipt -> consume(call.instance(), receipt));
       }
       return request instanceof Ticket ticket
-          ? calls.progress(ticket)
+          ? calls.progress(ticket, "ada")
           : calls.end((Receipt) request);
     }
 

@@ -8,6 +8,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.server.ClientConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls;
 import dev.ritsem.broker.server.handler.cluster.RitsemCallHandler;
@@ -33,7 +34,8 @@ class RitsemCallsTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 3);
   private static final BalancerCommand EMPTY_ONE = new BalancerCommand(Command.EMPTY, List.of(ONE));
 
-  private final RitsemCallHandler node = new RitsemCallHandler();
+  private final RitsemCallHandler node =
+      new RitsemCallHandler(new UserThreads(Runnable::run, 1, () -> 0));
 
   @Test
   void requestsAndResponsesArriveUnchanged() {
@@ -69,7 +71,7 @@ class RitsemCallsTest {
     node.addRead(
         RitsemCalls.DESCRIBE_CLIENTS,
         empty -> "orders",
-        (empty, caller, account) -> {
+        (empty, caller, account, isAbandoned) -> {
           throw new WireException(ErrorCode.REQUEST_TIMED_OUT, "busy for " + account);
         });
     EnvelopeRequestData request = RitsemCalls.DESCRIBE_CLIENTS.request(new Empty());

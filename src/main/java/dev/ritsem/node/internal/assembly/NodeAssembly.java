@@ -337,7 +337,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
             new ReplicaAwaitingController(control.controller(), images, replicas), metadataMemory);
     NodeBrokerClient brokers =
         new NodeBrokerClient(nodeId, control.otherBrokers(), NodeContext.timersOf(system));
-    RequestHandlers handlers = new RequestHandlers();
+    RequestHandlers handlers = new RequestHandlers(sources.clock());
     NodeContext context =
         new NodeContext(
             nodeId,

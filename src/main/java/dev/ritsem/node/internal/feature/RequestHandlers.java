@@ -1,6 +1,8 @@
 package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -26,13 +28,23 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
  * the thread that starts the node.
  */
 public final class RequestHandlers {
+  private static final int CALL_THREADS = 2;
+
   private final Map<ApiKeys, RequestHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
   private final Map<CoordinatorType, CoordinatorLocator> coordinators =
       new EnumMap<>(CoordinatorType.class);
   private final Map<ApiKeys, RequestHandler<?>> ofController = new EnumMap<>(ApiKeys.class);
-  private final RitsemCallHandler calls = new RitsemCallHandler();
-  private RequestHandler<EnvelopeRequestData> registry = calls;
+  private final RitsemCallHandler calls;
+  private RequestHandler<EnvelopeRequestData> registry;
   private RequestServices services = RequestServices.NONE;
+
+  public RequestHandlers(Clock clock) {
+    this.calls =
+        new RitsemCallHandler(
+            new UserThreads(
+                IdleThreads.of("ritsem-calls", CALL_THREADS), CALL_THREADS, clock::threadCpuNanos));
+    this.registry = calls;
+  }
 
   /** Where features register the calls of Ritsem's own API. */
   RitsemCallHandler calls() {

@@ -60,11 +60,13 @@ public final class ForwardedConsumerCalls {
 
   private final class Open {
     final CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+    final String account;
     final SharedBudget<String>.Claim claim;
     volatile long askedNanos = clock.nanoTime();
     volatile @Nullable Reply reply;
 
-    Open(SharedBudget<String>.Claim claim) {
+    Open(String account, SharedBudget<String>.Claim claim) {
+      this.account = account;
       this.claim = claim;
     }
   }
@@ -89,7 +91,7 @@ public final class ForwardedConsumerCalls {
   public Ticket begin(
       String account, Function<CompletionStage<Boolean>, CompletionStage<Reply>> answer) {
     String id = ids.get().toString();
-    Open call = new Open(memory.transients().claim(account, 0, () -> end(id, false)));
+    Open call = new Open(account, memory.transients().claim(account, 0, () -> end(id, false)));
     calls.put(id, call);
     call.claim.add(CALL_BYTES);
     Callbacks.onSuccess(
@@ -101,10 +103,14 @@ public final class ForwardedConsumerCalls {
     return new Ticket(id);
   }
 
-  /** The reply, if there is one yet. */
-  public Progress progress(Ticket ticket) {
+  /**
+   * The reply, if there is one yet.
+   *
+   * @param account must be that of the call, so that a large reply takes no turns of other names
+   */
+  public Progress progress(Ticket ticket, String account) {
     Open call = calls.get(ticket.id());
-    if (call == null) {
+    if (call == null || !call.account.equals(account)) {
       return new Progress(
           Reply.of(
               new HttpException(

@@ -31,10 +31,10 @@ class ForwardedConsumerCallsTest {
 
   @Test
   void aReplyIsChargedUntilItsReceipt() {
-    assertThat(calls.progress(ticket).reply()).isNull();
+    assertThat(calls.progress(ticket, "ada").reply()).isNull();
     reply.complete(RECORDS);
 
-    assertThat(calls.progress(ticket).reply()).isSameAs(RECORDS);
+    assertThat(calls.progress(ticket, "ada").reply()).isSameAs(RECORDS);
     assertThat(memory.used()).isGreaterThan(RECORDS.body().length);
     assertThat(delivered).isNotDone();
 
@@ -49,7 +49,7 @@ class ForwardedConsumerCallsTest {
     for (int i = 0; i < 3; i++) {
       clock.advanceMs(ForwardedConsumerCalls.SILENCE_MAX.toMillis() - 1);
       calls.expire();
-      assertThat(calls.progress(ticket).reply()).isNull();
+      assertThat(calls.progress(ticket, "ada").reply()).isNull();
     }
 
     clock.advanceMs(ForwardedConsumerCalls.SILENCE_MAX.toMillis());
@@ -68,9 +68,17 @@ class ForwardedConsumerCallsTest {
     assertDropped();
   }
 
+  @Test
+  void aReplyIsNotGivenInTheNameOfAnotherUser() {
+    reply.complete(RECORDS);
+
+    assertThat(calls.progress(ticket, "bob").reply()).extracting(Reply::status).isEqualTo(503);
+    assertThat(calls.progress(ticket, "ada").reply()).isSameAs(RECORDS);
+  }
+
   private void assertDropped() {
     assertThat(delivered).isCompletedWithValue(false);
-    assertThat(calls.progress(ticket).reply()).extracting(Reply::status).isEqualTo(503);
+    assertThat(calls.progress(ticket, "ada").reply()).extracting(Reply::status).isEqualTo(503);
     assertThat(memory.used()).isZero();
   }
 }

@@ -2,11 +2,13 @@ package dev.ritsem.broker.server.handler.cluster;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
+import dev.ritsem.broker.server.ResponseTurns;
 import dev.ritsem.broker.server.handler.ResponseSender;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.quota.ConnectionQuota;
@@ -15,7 +17,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -25,12 +29,10 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
  * registered for it. Thread-safe.
  */
 public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestData> {
-  private final Map<String, Registered> byHeader = new ConcurrentHashMap<>();
-
-  private interface Registered {
-    CompletionStage<EnvelopeResponseData> run(
-        RitsemCall.Received request, RequestContext caller, RequestAccess user, String account);
-  }
+  private final Map<String, RequestHandler<EnvelopeRequestData>> byHeader =
+      new ConcurrentHashMap<>();
+  private final ResponseTurns turns = new ResponseTurns();
+  private final UserThreads threads;
 
   /** Answers a call that reads a topic. */
   @FunctionalInterface
@@ -40,38 +42,68 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
      *
      * @param account in whose turn it reads: the caller's, or the one that a node has named
      */
-    CompletionStage<R> answer(Q request, RequestContext caller, String account);
+    CompletionStage<R> answer(
+        Q request, RequestContext caller, String account, BooleanSupplier isAbandoned);
   }
 
   /**
-   * Registers a call.
+   * @param threads decode, begin and encode the calls that are not answered from memory
+   */
+  public RitsemCallHandler(UserThreads threads) {
+    this.threads = threads;
+  }
+
+  /**
+   * Registers a call. A user has only a few of each kind in work; see {@link ResponseTurns}.
    *
-   * @param answer gets the caller, or the user for whom a node has forwarded the call. It runs on
-   *     an event loop, and must not block. It fails with a {@link WireException} to refuse the call
+   * @param answer gets the caller, or the user for whom a node has forwarded the call. It runs in
+   *     that user's turn, and must not block. It fails with a {@link WireException} to refuse the
+   *     call
    */
   public <Q, R> RitsemCallHandler addAsync(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
     return register(
         call,
-        (request, caller, user, account) -> {
-          caller.access().requireOnCluster(call.permission());
-          return answer.apply(call.arguments(request), user).thenApply(call::response);
+        (envelope, caller, reply) -> {
+          RequestAccess user = authorizedUser(call, envelope, caller);
+          RequestHandler<EnvelopeRequestData> inTurn =
+              (request, context, turn) -> send(onThreads(call, answer, request, user, turn), turn);
+          turns.around(user.account(), call.name(), inTurn).handle(envelope, caller, reply);
         });
   }
 
-  /** Registers a call that reads records. Its ACL is on the topic, and the fetch quota applies. */
+  private <Q, R> CompletionStage<EnvelopeResponseData> onThreads(
+      RitsemCall<Q, R> call,
+      BiFunction<Q, RequestAccess, CompletionStage<R>> answer,
+      EnvelopeRequestData envelope,
+      RequestAccess user,
+      Reply reply) {
+    Executor ofUser = threads.of(user.account());
+    return CompletableFuture.completedFuture(envelope)
+        .thenComposeAsync(request -> answer.apply(arguments(call, request, reply), user), ofUser)
+        .thenApplyAsync(result -> response(call, result, reply), ofUser);
+  }
+
+  /**
+   * Registers a call that reads records. Its ACL is on the topic, and the fetch quota applies.
+   *
+   * @param answer must bound the reads of an account, and complete in its turn
+   */
   public <Q, R> RitsemCallHandler addRead(
       RitsemCall<Q, R> call, Function<Q, String> topic, TopicRead<Q, R> answer) {
     return register(
         call,
-        (request, caller, user, account) -> {
-          Q arguments = call.arguments(request);
+        (envelope, caller, reply) -> {
+          RequestAccess user = EnvelopeUser.access(envelope, caller.access());
+          Q arguments = arguments(call, envelope, reply);
           new TopicPermissions(user, call.permission()).require(topic.apply(arguments));
-          return answer
-              .answer(arguments, caller, account)
-              .thenApply(call::response)
-              .thenApplyAsync(
-                  response -> charged(response, caller), caller.connection().eventLoop());
+          send(
+              answer
+                  .answer(arguments, caller, caller.payerOf(envelope, reply), reply::isAbandoned)
+                  .thenApply(result -> response(call, result, reply))
+                  .thenApplyAsync(
+                      response -> charged(response, caller), caller.connection().eventLoop()),
+              reply);
         });
   }
 
@@ -84,42 +116,68 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
     return response;
   }
 
-  private RitsemCallHandler register(RitsemCall<?, ?> call, Registered handler) {
+  private RitsemCallHandler register(
+      RitsemCall<?, ?> call, RequestHandler<EnvelopeRequestData> handler) {
     if (byHeader.putIfAbsent(call.header(), handler) != null) {
       throw new IllegalArgumentException("duplicate handler for " + call.header());
     }
     return this;
   }
 
-  /** Registers a call that is answered from memory. */
+  /** Registers a call that is answered from memory, within its request's time on the event loop. */
   public <Q, R> RitsemCallHandler add(RitsemCall<Q, R> call, Function<Q, R> answer) {
-    return addAsync(
-        call, (request, caller) -> CompletableFuture.completedFuture(answer.apply(request)));
+    return register(
+        call,
+        (envelope, caller, reply) -> {
+          var unused = authorizedUser(call, envelope, caller);
+          reply.send(response(call, answer.apply(arguments(call, envelope, reply)), reply));
+        });
   }
 
   @Override
   public void handle(EnvelopeRequestData envelope, RequestContext context, Reply reply) {
-    ResponseSender.sendWhenDone(
-        CompletableFuture.completedFuture(envelope)
-            .thenCompose(request -> run(request, context, reply)),
-        response -> response,
-        refusal -> RitsemCall.error(refusal.error(), refusal.message()),
-        reply);
+    try {
+      RequestHandler<EnvelopeRequestData> found =
+          byHeader.get(RitsemCall.receive(envelope).header());
+      if (found == null) {
+        throw new WireException(
+            ErrorCode.UNSUPPORTED_VERSION,
+            "This node does not support the call, or this version of it.");
+      }
+      found.handle(envelope, context, reply);
+    } catch (RuntimeException failure) {
+      send(CompletableFuture.failedFuture(failure), reply);
+    }
   }
 
-  private CompletionStage<EnvelopeResponseData> run(
-      EnvelopeRequestData envelope, RequestContext caller, Reply reply) {
-    RitsemCall.Received request = RitsemCall.receive(envelope);
-    Registered found = byHeader.get(request.header());
-    if (found == null) {
-      throw new WireException(
-          ErrorCode.UNSUPPORTED_VERSION,
-          "This node does not support the call, or this version of it.");
+  private static RequestAccess authorizedUser(
+      RitsemCall<?, ?> call, EnvelopeRequestData envelope, RequestContext caller) {
+    RequestAccess user = EnvelopeUser.access(envelope, caller.access());
+    caller.access().requireOnCluster(call.permission());
+    return user;
+  }
+
+  private static <Q> Q arguments(RitsemCall<Q, ?> call, EnvelopeRequestData envelope, Reply reply) {
+    requireClient(reply);
+    return call.arguments(RitsemCall.receive(envelope));
+  }
+
+  private static <R> EnvelopeResponseData response(RitsemCall<?, R> call, R result, Reply reply) {
+    requireClient(reply);
+    return call.response(result);
+  }
+
+  private static void requireClient(Reply reply) {
+    if (reply.isAbandoned()) {
+      throw new WireException(ErrorCode.REQUEST_TIMED_OUT, "The connection has closed");
     }
-    return found.run(
-        request,
-        caller,
-        EnvelopeUser.access(envelope, caller.access()),
-        caller.payerOf(envelope, reply));
+  }
+
+  private static void send(CompletionStage<EnvelopeResponseData> response, Reply reply) {
+    ResponseSender.sendWhenDone(
+        response,
+        done -> done,
+        refusal -> RitsemCall.error(refusal.error(), refusal.message()),
+        reply);
   }
 }

@@ -81,7 +81,8 @@ class HashKeyRules {
           "ConfigDescriptions$Described",
           // The metrics whose number is up to clients have a limit.
           "MetricName",
-          // It contains a task, which has the hash of its identity.
+          // They contain a task or a future, which has the hash of its identity.
+          "DigestWorkers$Compute",
           "Limiter$Waiting",
           // Its tables are sorted.
           "Member");

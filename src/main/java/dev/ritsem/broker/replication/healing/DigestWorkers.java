@@ -27,10 +27,11 @@ import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaStatus;
 import java.util.Arrays;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -92,10 +93,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   /** The work of one occasion. */
   private static final class Queue {
     final LogWorkers workers;
-
-    /** By their reply. */
-    final Map<CompletableFuture<?>, Waiting> waiting = Shrinking.linkedMap();
-
+    final Map<Compute, Waiting> waiting = Shrinking.linkedMap();
     int running;
 
     Queue(LogWorkers workers) {
@@ -107,8 +105,8 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   private final Consumer<TopicIdPartition> onComputed;
   private final Map<Occasion, Queue> queues = new EnumMap<>(Occasion.class);
 
-  /** The jobs that wait for the start of an idle replica, by their reply. */
-  private final Map<TopicIdPartition, Map<CompletableFuture<?>, Compute>> opening = Shrinking.map();
+  /** The jobs that wait for the start of an idle replica. */
+  private final Map<TopicIdPartition, Set<Compute>> opening = Shrinking.map();
 
   private DigestWorkers(
       ActorContext<Command> context,
@@ -174,12 +172,12 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     if (!opening.containsKey(id)) {
       getContext().pipeToSelf(idle.whenOpen(), (open, fault) -> new Opened(id));
     }
-    opening.computeIfAbsent(id, first -> new LinkedHashMap<>()).put(job.reply(), job);
+    opening.computeIfAbsent(id, first -> new LinkedHashSet<>()).add(job);
     watch(job);
   }
 
   private Behavior<Command> onOpened(Opened opened) {
-    Objects.requireNonNull(opening.remove(opened.id())).values().forEach(this::onCompute);
+    Objects.requireNonNull(opening.remove(opened.id())).forEach(this::onCompute);
     return this;
   }
 
@@ -190,12 +188,12 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
 
   private Behavior<Command> onSettled(Settled settled) {
     Compute job = settled.job();
-    Map<CompletableFuture<?>, Compute> awaitingStart = opening.get(job.id());
+    Set<Compute> awaitingStart = opening.get(job.id());
     if (awaitingStart != null) {
-      awaitingStart.remove(job.reply());
+      awaitingStart.remove(job);
     }
     Queue queue = queues.get(job.request().occasion());
-    Waiting withdrawn = queue == null ? null : queue.waiting.remove(job.reply());
+    Waiting withdrawn = queue == null ? null : queue.waiting.remove(job);
     if (withdrawn != null && withdrawn.reading() != null) {
       withdrawn.reading().abandon();
       onComputed.accept(job.id());
@@ -279,7 +277,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
   private void enqueue(Waiting waiting) {
     Compute job = waiting.job();
     Queue queue = queues.computeIfAbsent(job.request().occasion(), this::newQueue);
-    queue.waiting.put(job.reply(), waiting);
+    queue.waiting.put(job, waiting);
     watch(job);
     startWaiting(job.request().occasion(), queue);
   }
@@ -300,7 +298,7 @@ final class DigestWorkers extends AbstractBehavior<DigestWorkers.Command> {
     while (queue.running < occasion.runningMax() && !queue.waiting.isEmpty()) {
       queue.running++;
       Waiting next = queue.waiting.values().iterator().next();
-      queue.waiting.remove(next.job().reply());
+      queue.waiting.remove(next.job());
       CompletionStage<Optional<DigestReading>> reading =
           next.reading() == null
               ? begin(next.job(), next.replica())

@@ -117,9 +117,9 @@ final class ConnectorStates {
 
   /** The name counts for each task, because the health repeats it for each that has failed. */
   private static long bytesOf(String connector, Part part) {
-    long characters =
+    int characters =
         connector.length() + part.state().length() + part.worker().length() + part.error().length();
-    return Math.max(BYTES_MAX / PARTS_MAX, PART_BYTES + Character.BYTES * characters);
+    return Math.max(BYTES_MAX / PARTS_MAX, PART_BYTES + (long) Character.BYTES * characters);
   }
 
   private static Part part(@Nullable Integer task, String value) {

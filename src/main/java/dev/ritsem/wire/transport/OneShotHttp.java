@@ -238,7 +238,10 @@ public final class OneShotHttp {
       Channel channel = new NioSocketChannel();
       // A channel that fails to register closes itself, and then fails to connect.
       var unused = loop.register(channel);
-      atEnd(channel::close);
+      atEnd(
+          () -> {
+            var unusedClosing = channel.close();
+          });
       channel.config().setAllocator(UnpooledByteBufAllocator.DEFAULT);
       if (certified != null) {
         channel.pipeline().addLast(defaultTls().encryption(certified));

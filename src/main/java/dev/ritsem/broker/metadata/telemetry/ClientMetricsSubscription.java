@@ -73,6 +73,14 @@ public record ClientMetricsSubscription(String name, Map<String, String> configs
     return patterns;
   }
 
+  int patternCount() {
+    return elements(value(MATCH)).size();
+  }
+
+  int characters() {
+    return configs.values().stream().mapToInt(String::length).sum();
+  }
+
   private static WireException illegal(String pair) {
     return new WireException(ErrorCode.INVALID_CONFIG, "Illegal client matching pattern: " + pair);
   }

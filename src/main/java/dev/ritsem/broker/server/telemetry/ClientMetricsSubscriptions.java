@@ -46,6 +46,9 @@ public final class ClientMetricsSubscriptions {
 
   private volatile List<Wanted> wanted = List.of();
 
+  /** The source of {@link #wanted}. Most images do not change it. */
+  private volatile @Nullable ClientMetricsImage parsed;
+
   private record Wanted(List<String> metrics, int intervalMs, Map<String, ClientPattern> match) {}
 
   /**
@@ -56,9 +59,16 @@ public final class ClientMetricsSubscriptions {
    */
   public record Subscription(int id, List<String> metrics, int intervalMs) {}
 
+  /** A subscription without its names, which would take memory for each client. */
+  private record Given(int id, int intervalMs) {
+    static Given of(Subscription subscription) {
+      return new Given(subscription.id(), subscription.intervalMs());
+    }
+  }
+
   /** The state of a client. Guarded by the manager. */
   private static final class Client {
-    private @Nullable Subscription subscription;
+    private @Nullable Given subscription;
     private long lastGetMs = Long.MIN_VALUE;
     private long lastPushMs = Long.MIN_VALUE;
     private boolean terminating;
@@ -73,6 +83,10 @@ public final class ClientMetricsSubscriptions {
 
   /** Applies the subscriptions of a new image. */
   public void update(ClientMetricsImage image) {
+    if (image.equals(parsed)) {
+      return;
+    }
+    parsed = image;
     List<Wanted> valid = new ArrayList<>();
     for (ClientMetricsSubscription one : image.all()) {
       try {
@@ -94,17 +108,17 @@ public final class ClientMetricsSubscriptions {
   public synchronized Subscription subscribe(Uuid instance, TelemetryClient attributes) {
     Client client = client(instance);
     long now = nowMs();
-    Subscription known = client.subscription;
+    Given known = client.subscription;
     Subscription current = subscriptionFor(instance, attributes);
     if (known != null
         && !client.mayAskAgain
-        && known.equals(current)
+        && known.equals(Given.of(current))
         && isBefore(now, Math.max(client.lastGetMs, client.lastPushMs), known.intervalMs())) {
       throw tooEarly(instance);
     }
     client.mayAskAgain = false;
     client.lastGetMs = now;
-    client.subscription = current;
+    client.subscription = Given.of(current);
     return current;
   }
 
@@ -133,10 +147,11 @@ public final class ClientMetricsSubscriptions {
       throw WireException.invalidRequest(
           "Client [%s] pushed metrics after its terminating push".formatted(instance));
     }
-    Subscription known = client.subscription;
+    Subscription current = subscriptionFor(instance, attributes);
+    Given known = client.subscription;
     if (known == null) {
       // This broker has not seen the client: it had its subscription from another one.
-      known = subscriptionFor(instance, attributes);
+      known = Given.of(current);
       client.subscription = known;
     }
     long now = nowMs();
@@ -145,14 +160,14 @@ public final class ClientMetricsSubscriptions {
       throw tooEarly(instance);
     }
     client.lastPushMs = now;
-    if (subscriptionId != subscriptionFor(instance, attributes).id()) {
+    if (subscriptionId != current.id()) {
       client.mayAskAgain = true;
       throw new WireException(
           ErrorCode.UNKNOWN_SUBSCRIPTION_ID,
           "Unknown client subscription id for the client [%s]".formatted(instance));
     }
     client.terminating = terminating;
-    return known;
+    return current;
   }
 
   private Client client(Uuid instance) {

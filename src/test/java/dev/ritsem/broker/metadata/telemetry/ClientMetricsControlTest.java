@@ -10,9 +10,32 @@ import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.telemetry.ClientMetricsRequest.AlterClientMetrics;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientMetricsControlTest {
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(1);
+
+  /** Each node keeps them parsed, and goes through all of them for each client. */
+  @ParameterizedTest
+  @CsvSource({"match, client_id=a, 1, 100", "metrics, m, 10000, 10", "interval.ms, 100, 1, 1000"})
+  void allSubscriptionsTogetherHaveALimit(String key, String part, int repeats, int fitting) {
+    List<ConfigOperation> set = List.of(ConfigOperation.set(key, part.repeat(repeats)));
+    for (int i = 0; i < fitting; i++) {
+      alter("s" + i, set);
+    }
+
+    assertThatThrownBy(() -> alter("more", set))
+        .isInstanceOfSatisfying(
+            WireException.class, e -> assertThat(e.error()).isEqualTo(ErrorCode.POLICY_VIOLATION));
+    alter("s0", List.of());
+    alter("more", set);
+  }
+
+  private void alter(String name, List<ConfigOperation> all) {
+    AlterClientMetrics request = new AlterClientMetrics(name, all, true, false);
+    cluster.image = cluster.image.applyAll(cluster.core.decide(cluster.image, request).events());
+  }
 
   @Test
   void anExpressionWithTooManyNestedGroupsIsRefused() {

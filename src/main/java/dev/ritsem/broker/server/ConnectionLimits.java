@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.ClientHosts;
 import dev.ritsem.broker.log.disk.KeptFiles;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -51,7 +52,7 @@ public record ConnectionLimits(
       int colon = text.lastIndexOf(':');
       try {
         limits.put(
-            InetAddress.getByName(text.substring(0, colon)),
+            ClientHosts.resolve(text.substring(0, colon)),
             Integer.parseInt(text.substring(colon + 1)));
       } catch (UnknownHostException e) {
         logger.warn(

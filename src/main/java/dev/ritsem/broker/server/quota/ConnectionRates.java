@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.quota;
 
+import dev.ritsem.base.limit.ClientHosts;
 import dev.ritsem.broker.metadata.quota.ClientQuotasImage;
 import dev.ritsem.broker.metadata.quota.QuotaKey;
 import dev.ritsem.broker.metadata.quota.QuotaLimits;
@@ -59,7 +60,7 @@ public final class ConnectionRates {
         .forEach(
             (host, limit) -> {
               try {
-                found.put(InetAddress.getByName(host), limit);
+                found.put(ClientHosts.resolve(host), limit);
               } catch (UnknownHostException e) {
                 log.warn("Ignoring the connection quota for {}: cannot resolve the host", host);
               }

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.access;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.limit.ClientHosts;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
@@ -11,7 +12,6 @@ import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;
 import dev.ritsem.broker.server.handler.ResponseSender;
-import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -190,7 +190,7 @@ public final class AlterClientQuotasHandler
 
   private static void checkAddress(String address) {
     try {
-      InetAddress.getByName(address);
+      ClientHosts.resolve(address);
     } catch (UnknownHostException e) {
       throw WireException.invalidRequest(address + " is not a valid IP or resolvable host.");
     }

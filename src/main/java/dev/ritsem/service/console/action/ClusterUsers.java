@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -26,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The users of a cluster, with what they may do and use.
  *
- * @param acls null if the cluster has no authorizer
+ * @param acls by principal; null if the cluster has no authorizer
  */
 record ClusterUsers(
     Set<String> withPassword,
-    @Nullable List<AclBinding> acls,
+    @Nullable Map<String, List<AclBinding>> acls,
     Map<String, Map<String, Double>> quotas) {
   /** Stands for all users in ACLs, and here also for those without quotas of their own. */
   static final String EVERYBODY = "*";
@@ -84,8 +85,7 @@ record ClusterUsers(
     TreeSet<String> names = new TreeSet<>(withPassword);
     names.addAll(quotas.keySet());
     Stream.ofNullable(acls)
-        .flatMap(List::stream)
-        .map(acl -> acl.entry().principal())
+        .flatMap(byPrincipal -> byPrincipal.keySet().stream())
         .filter(principal -> principal.startsWith(PREFIX))
         .forEach(principal -> names.add(principal.substring(PREFIX.length())));
     return names;
@@ -97,8 +97,7 @@ record ClusterUsers(
         withPassword.contains(name),
         acls == null
             ? null
-            : acls.stream()
-                .filter(acl -> acl.entry().principal().equals(principal(name)))
+            : acls.getOrDefault(principal(name), List.of()).stream()
                 .map(Acl::of)
                 .sorted(
                     Comparator.comparing(Acl::type)
@@ -123,10 +122,13 @@ record ClusterUsers(
             (users, quotas) -> new ClusterUsers(users.withPassword(), users.acls(), quotas));
   }
 
-  private static CompletionStage<@Nullable List<AclBinding>> acls(UserCluster cluster) {
+  private static CompletionStage<@Nullable Map<String, List<AclBinding>>> acls(
+      UserCluster cluster) {
     return cluster
         .admin()
         .describeAcls(AclBindingFilter.ANY)
+        .thenApply(
+            all -> all.stream().collect(Collectors.groupingBy(acl -> acl.entry().principal())))
         .exceptionallyCompose(
             failure ->
                 CompletionCause.of(failure) instanceof SecurityDisabledException

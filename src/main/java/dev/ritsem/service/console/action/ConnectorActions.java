@@ -43,6 +43,9 @@ final class ConnectorActions {
   /** A longer setting is hidden, because the search for secrets can take quadratic time. */
   private static final int SHOWN_CHARS_MAX = 10_000;
 
+  /** They wait for the worker, and short ones take far more heap than their request is charged. */
+  private static final int SETTINGS_MAX = 1_000;
+
   private ConnectorActions() {}
 
   private interface WorkerRequest<T> {
@@ -143,8 +146,13 @@ final class ConnectorActions {
   private static CompletionStage<Outcome> create(HttpCall call, UserCluster cluster) {
     ActionBody body = ActionBody.of(call);
     String name = body.text("name");
+    Map<String, @Nullable String> given = body.texts("config");
+    if (given.size() > SETTINGS_MAX) {
+      throw HttpException.badRequest(
+          "A connector can have at most %s settings here.".formatted(SETTINGS_MAX));
+    }
     Map<String, String> config = new TreeMap<>();
-    body.texts("config").forEach((key, value) -> config.put(key, value == null ? "" : value));
+    given.forEach((key, value) -> config.put(key, value == null ? "" : value));
     config.put("name", name);
     if (config.getOrDefault("connector.class", "").isBlank()) {
       throw HttpException.badRequest("The setting connector.class is required.");

@@ -215,7 +215,11 @@ public final class ConsoleRoutes {
   }
 
   /** A change without topics that the user may not see. */
-  private static Stream<RecordedChange> shown(RequestAccess access, RecordedChange change) {
+  static Stream<RecordedChange> shown(RequestAccess access, RecordedChange change) {
+    if (change.hasCutSubject() && !access.allowsQuietlyOnCluster(AclOperation.DESCRIBE)) {
+      // No ACL can be checked for half a name.
+      return Stream.empty();
+    }
     return switch (change.kind()) {
       case "topic", "records" ->
           only(change, maySee(access, AclOperation.DESCRIBE, change.subject()));
@@ -242,6 +246,7 @@ public final class ConsoleRoutes {
           only(
               change,
               change.subject().endsWith(" partitions")
+                  || change.hasCutSubject()
                   || Stream.of(change.subject().split(", ", -1))
                       .map(partition -> partition.substring(0, partition.lastIndexOf('-')))
                       .allMatch(topic -> maySee(access, AclOperation.DESCRIBE, topic)));

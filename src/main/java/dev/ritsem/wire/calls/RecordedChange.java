@@ -41,6 +41,11 @@ public record RecordedChange(
     return text.substring(0, end) + "…";
   }
 
+  /** Whether the subject was too long, so that its end names nothing. */
+  public boolean hasCutSubject() {
+    return subject.length() >= TEXT_MAX - 1 && subject.endsWith("…");
+  }
+
   /**
    * Whether this is what a node has seen at another time. It may have seen several changes of a
    * client as one.

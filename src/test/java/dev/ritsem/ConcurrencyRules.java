@@ -91,7 +91,6 @@ class ConcurrencyRules {
           "client/internal/store/RocksStores",
           "broker/liveness/membership/MemberDetector",
           "node/internal/akka/TicklessScheduler",
-          "node/internal/feature/QuotaFeature",
           "wire/routing/Retries",
           "wire/schema/LimitedJson",
           "broker/security/ListenerConfigs",
@@ -105,8 +104,7 @@ class ConcurrencyRules {
           "node/internal/cluster/EmptyVoters",
           "broker/metadata/controller/WaitingClientAsks",
           "broker/metadata/image/ImageArrivals",
-          "broker/metadata/image/ImagePublisher",
-          "node/internal/cluster/NamedVoters");
+          "broker/metadata/image/ImagePublisher");
 
   /** Reads the sources, because ArchUnit does not see synchronized blocks. */
   @ArchTest

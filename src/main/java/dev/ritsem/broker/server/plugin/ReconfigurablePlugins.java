@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.plugin;
 
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.CoalescedTask;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsCatalogue;
@@ -40,7 +41,7 @@ public final class ReconfigurablePlugins {
       EffectiveSettings settings, SettingsCatalogue catalogue, Executor blocking) {
     this.settings = settings;
     this.catalogue = catalogue;
-    settings.onChange(() -> blocking.execute(this::update));
+    settings.onChange(new CoalescedTask(blocking, this::update)::request);
   }
 
   /**

@@ -7,6 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.CoalescedTask;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.config.Settings;
@@ -371,7 +372,11 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     brokers.serve(localBroker);
     control.takeBrokers(clusterId, server, replicas, metadataMemory::room);
     server.metrics().forEach(metrics::add);
-    effective.onChange(() -> context.blockingIo().execute(() -> limitConnections(server)));
+    // The limits may name hosts, which are looked up.
+    CoalescedTask limiting =
+        new CoalescedTask(
+            context.blockingIo(), () -> server.limit(ConnectionLimits.of(effective.get())));
+    effective.onChange(limiting::request);
     Map<String, CompletableFuture<Void>> authorizerReady =
         services.authorizer() == null
             ? Map.of()
@@ -424,11 +429,6 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
         system.dispatchers().lookup(DispatcherSelector.fromConfig(ActorDispatchers.BLOCKING_IO));
     return new NodeContext.Configuration(
         effective, catalogue, new ReconfigurablePlugins(effective, catalogue, blockingIo));
-  }
-
-  /** May look up hosts. Several may be scheduled: each applies the newest settings. */
-  private synchronized void limitConnections(SocketServer server) {
-    server.limit(ConnectionLimits.of(effective.get()));
   }
 
   private NodeControl control(

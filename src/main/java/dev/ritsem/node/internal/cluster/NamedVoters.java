@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.cluster;
 
+import dev.ritsem.base.concurrent.CoalescedTask;
 import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -21,13 +22,15 @@ final class NamedVoters implements AutoCloseable {
 
   private final Consumer<List<Voter>> journal;
   private final KnownVoters file;
-  private final Executor blockingIo;
+  private final CoalescedTask writing;
   private final ImagePublisher.Subscription subscription;
 
   /** Written by the thread that publishes images. */
   private volatile List<Voter> newest = List.of();
 
-  /** The voters in the file, if they were written since the start; guarded by the file. */
+  /**
+   * The voters in the file, if they were written since the start. Only {@link #writing} uses it.
+   */
   private List<Voter> written = List.of();
 
   /**
@@ -37,7 +40,7 @@ final class NamedVoters implements AutoCloseable {
       ImagePublisher images, Consumer<List<Voter>> journal, KnownVoters file, Executor blockingIo) {
     this.journal = journal;
     this.file = file;
-    this.blockingIo = blockingIo;
+    this.writing = new CoalescedTask(blockingIo, this::write);
     this.subscription = images.subscribe(this::onImage);
   }
 
@@ -46,27 +49,25 @@ final class NamedVoters implements AutoCloseable {
     if (!named.equals(newest)) {
       newest = named;
       journal.accept(named);
-      blockingIo.execute(this::write);
+      writing.request();
     }
   }
 
   /** Images are published meanwhile, however slow the disk is. */
   private void write() {
-    synchronized (file) {
-      List<Voter> next = newest;
-      if (next.equals(written)) {
-        return;
-      }
-      try {
-        file.write(next.stream().map(ClusterSettings.VoterAddress::of).toList());
-        written = next;
-      } catch (IOException e) {
-        logger.warn(
-            "Failed to save the voters {}; the next start of this node will use the configured"
-                + " addresses: {}",
-            next,
-            FileFaults.explain(e));
-      }
+    List<Voter> next = newest;
+    if (next.equals(written)) {
+      return;
+    }
+    try {
+      file.write(next.stream().map(ClusterSettings.VoterAddress::of).toList());
+      written = next;
+    } catch (IOException e) {
+      logger.warn(
+          "Failed to save the voters {}; the next start of this node will use the configured"
+              + " addresses: {}",
+          next,
+          FileFaults.explain(e));
     }
   }
 

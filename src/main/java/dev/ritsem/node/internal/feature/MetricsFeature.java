@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import akka.Done;
 import akka.actor.Cancellable;
+import dev.ritsem.base.concurrent.CoalescedTask;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.config.SettingsCatalogue;
@@ -108,14 +109,14 @@ public final class MetricsFeature implements Feature {
             String.valueOf(node.images().current().clusterId()))
         .toCompletableFuture()
         .join();
+    CoalescedTask sampling = new CoalescedTask(node.blockingIo(), () -> sample(node));
     Cancellable timer =
         node.system()
             .scheduler()
             .scheduleWithFixedDelay(
                 FIRST,
                 INTERVAL,
-                PeriodicTask.of(
-                    "sample the metrics", () -> node.blockingIo().execute(() -> sample(node))),
+                PeriodicTask.of("sample the metrics", sampling::request),
                 node.system().executionContext());
     node.shutdown()
         .onUnbind(

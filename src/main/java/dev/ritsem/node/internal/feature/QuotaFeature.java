@@ -1,5 +1,6 @@
 package dev.ritsem.node.internal.feature;
 
+import dev.ritsem.base.concurrent.CoalescedTask;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -30,13 +31,15 @@ public final class QuotaFeature implements Feature {
     }
     ClientQuotas quotas =
         new ClientQuotas(QuotaSettings.of(node.settings()), node.metrics(), node.clock(), plugin);
+    CoalescedTask slowUpdate =
+        new CoalescedTask(node.blockingIo(), () -> updateSlowly(quotas, node.images().current()));
     ImagePublisher.Subscription subscription =
         node.cluster()
             .images()
             .subscribe(
                 image -> {
                   if (quotas.update(ClientQuotasImage.of(image)) || quotas.hasPlugin()) {
-                    node.blockingIo().execute(() -> updateSlowly(quotas, node.images()));
+                    slowUpdate.request();
                   }
                 });
     node.shutdown().onEnd(subscription::cancel);
@@ -54,12 +57,9 @@ public final class QuotaFeature implements Feature {
             empty -> new RitsemCalls.ClientsReport(ClientConnection.usageOf(node.clients().get())));
   }
 
-  /** Several may be scheduled: each applies the newest image. */
-  private static void updateSlowly(ClientQuotas quotas, ImagePublisher images) {
-    synchronized (quotas) {
-      ClusterImage image = images.current();
-      quotas.connections().update(ClientQuotasImage.of(image));
-      quotas.updatePlugin(image);
-    }
+  /** Looks up hosts and calls the plugin. */
+  private static void updateSlowly(ClientQuotas quotas, ClusterImage image) {
+    quotas.connections().update(ClientQuotasImage.of(image));
+    quotas.updatePlugin(image);
   }
 }

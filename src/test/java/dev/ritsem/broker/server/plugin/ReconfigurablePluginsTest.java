@@ -95,6 +95,21 @@ class ReconfigurablePluginsTest {
   }
 
   @Test
+  void changesThatWaitForASlowPluginTakeOneThread() {
+    List<Runnable> waiting = new ArrayList<>();
+    Plugin plugin = new Plugin("example.limit");
+    new ReconfigurablePlugins(settings, NodeSettings.catalogue(), waiting::add).add(plugin);
+
+    for (int limit = 1; limit <= 100; limit++) {
+      change(null, Map.of("example.limit", Integer.toString(limit)), Set.of());
+    }
+
+    assertThat(waiting).hasSize(1);
+    waiting.get(0).run();
+    assertThat(plugin.values).containsExactly("100");
+  }
+
+  @Test
   void aPluginMayRefuseAChange() {
     Plugin plugin = new Plugin("example.limit");
     plugins.add(plugin);

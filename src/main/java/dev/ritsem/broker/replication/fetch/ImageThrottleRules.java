@@ -19,7 +19,7 @@ import java.util.List;
  * counts for, on the leader's side and on the follower's.
  */
 public final class ImageThrottleRules implements ReplicationThrottle.Rules {
-  private static final List<String> ALL = List.of("*");
+  private static final String ALL = "*";
 
   private final ImagePublisher images;
   private final BrokerId self;
@@ -82,8 +82,24 @@ public final class ImageThrottleRules implements ReplicationThrottle.Rules {
     if (topic == null || registration == null || registration.isr().contains(follower)) {
       return false;
     }
-    List<String> named =
-        replicas.setting().read(topic.configs().getOrDefault(replicas.name(), ""), "topic");
-    return named.equals(ALL) || named.contains(partition + ":" + self);
+    String named = topic.configs().getOrDefault(replicas.name(), "");
+    return named.trim().equals(ALL) || contains(named, partition + ":" + self);
+  }
+
+  /**
+   * Searches the text of a valid list. It can name thousands of replicas, and parsing it for each
+   * of them would keep an event loop busy.
+   */
+  private static boolean contains(String list, String replica) {
+    for (int at = list.indexOf(replica); at >= 0; at = list.indexOf(replica, at + 1)) {
+      if (!hasDigitAt(list, at - 1) && !hasDigitAt(list, at + replica.length())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasDigitAt(String text, int index) {
+    return index >= 0 && index < text.length() && Character.isDigit(text.charAt(index));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.broker.metadata.config.ConfigEvent;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -80,6 +81,26 @@ class ImageThrottleRulesTest {
         topicConfig("follower.replication.throttled.replicas", "* "));
     assertThat(leading.names(TOPIC, 0, COMING)).isTrue();
     assertThat(following.names(TOPIC, 0, COMING)).isTrue();
+  }
+
+  @Test
+  void aReplicaIsNotNamedByOneWithALongerNumber() {
+    publish(
+        topic(),
+        topicConfig("leader.replication.throttled.replicas", "10:1,0:11"),
+        topicConfig("follower.replication.throttled.replicas", "10:3,0:31,0:3"));
+    assertThat(leading.names(TOPIC, 0, COMING)).isFalse();
+    assertThat(following.names(TOPIC, 0, COMING)).isTrue();
+  }
+
+  @Test
+  void aLongListIsNotParsedForEachReplica() throws Exception {
+    String list = "1:2,".repeat(8_000) + "0:1";
+    publish(topic(), topicConfig("leader.replication.throttled.replicas", list));
+    assertThat(leading.names(TOPIC, 0, COMING)).isTrue();
+
+    assertThat(Allocations.bytesOf(() -> leading.names(TOPIC, 0, COMING)))
+        .isLessThan(list.length());
   }
 
   @Test

@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaParameterizedType;
 import com.tngtech.archunit.junit.ArchTest;
 import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.security.access.RequestAccess;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -70,13 +71,17 @@ class AccountRules {
   /** A request without an account skips the limits and turns of clients. */
   @ArchTest
   static void handlers_ask_the_controller_on_behalf_of_their_client(JavaClasses classes) {
-    assertThat(handlersThatCall(classes, "ask"))
+    assertThat(handlersThatCall(classes.get(Controller.class), "ask"))
         .isNotEmpty()
-        .isSubsetOf(handlersThatCall(classes, "onBehalfOf"));
+        .isSubsetOf(
+            Stream.concat(
+                    handlersThatCall(classes.get(RequestAccess.class), "asClientOf").stream(),
+                    handlersThatCall(classes.get(Controller.class), "onBehalfOf").stream())
+                .toList());
   }
 
-  private static List<String> handlersThatCall(JavaClasses classes, String method) {
-    return classes.get(Controller.class).getAccessesToSelf().stream()
+  private static List<String> handlersThatCall(JavaClass owner, String method) {
+    return owner.getAccessesToSelf().stream()
         .filter(access -> access.getName().equals(method))
         .map(access -> access.getOriginOwner().getName().replaceAll("[$].*", ""))
         .filter(name -> name.startsWith("dev.ritsem.broker.server.handler."))

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.ClientNames;
+import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.wire.transport.ClientNetwork;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -167,6 +168,11 @@ public record RequestAccess(
   /** Whose share of the node's resources the request takes: the user's, or else its network's. */
   public String account() {
     return accountOf(request);
+  }
+
+  /** The controller for this client's requests, to which its limits and turns apply. */
+  public Controller asClientOf(Controller controller) {
+    return controller.onBehalfOf(client(), account());
   }
 
   static String accountOf(AuthorizableRequestContext request) {

@@ -68,10 +68,7 @@ public final class AlterClientQuotasHandler
             .thenCompose(
                 checked ->
                     apply(
-                        checked,
-                        request.validateOnly(),
-                        controller.onBehalfOf(
-                            context.access().client(), context.access().account()))),
+                        checked, request.validateOnly(), context.access().asClientOf(controller))),
         results -> new AlterClientQuotasResponseData().setEntries(results),
         refusal ->
             new AlterClientQuotasResponseData()

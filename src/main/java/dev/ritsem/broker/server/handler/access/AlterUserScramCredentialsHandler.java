@@ -65,9 +65,7 @@ public final class AlterUserScramCredentialsHandler
       return;
     }
     ResponseSender.sendLazilyWhenDone(
-        controller
-            .onBehalfOf(context.access().client(), context.access().account())
-            .ask(new AlterScramCredentials(alterations)),
+        context.access().asClientOf(controller).ask(new AlterScramCredentials(alterations)),
         done -> response(Stream.concat(refused.stream(), done.stream()).toList()),
         refusal -> {
           List<ScramResult> results = new ArrayList<>(refused);

@@ -91,9 +91,7 @@ public final class CreateDelegationTokenHandler
             Clock.later(now, lifetimeMs),
             Clock.later(now, Math.min(lifetimeMs, expiryMs)));
     ResponseSender.sendWhenDone(
-        controller
-            .onBehalfOf(context.access().client(), context.access().account())
-            .ask(new CreateDelegationToken(token)),
+        context.access().asClientOf(controller).ask(new CreateDelegationToken(token)),
         expiry ->
             response
                 .setTokenId(tokenId)

@@ -85,8 +85,9 @@ public final class DelegationTokenExpiryHandlers {
       return;
     }
     ResponseSender.sendWhenDone(
-        controller
-            .onBehalfOf(context.access().client(), context.access().account())
+        context
+            .access()
+            .asClientOf(controller)
             .ask(
                 new ChangeTokenExpiry(
                     TokenPasswords.hash(password), context.principal().toString(), now, expiry)),

@@ -37,8 +37,9 @@ public final class ChangeVotersHandler {
   public RequestHandler<AddRaftVoterRequestData> adding() {
     return (request, context, reply) ->
         ResponseSender.sendWhenDone(
-            controller
-                .onBehalfOf(context.access().client(), context.access().account())
+            context
+                .access()
+                .asClientOf(controller)
                 .ask(
                     change(
                         context,
@@ -58,8 +59,9 @@ public final class ChangeVotersHandler {
   public RequestHandler<RemoveRaftVoterRequestData> removing() {
     return (request, context, reply) ->
         ResponseSender.sendWhenDone(
-            controller
-                .onBehalfOf(context.access().client(), context.access().account())
+            context
+                .access()
+                .asClientOf(controller)
                 .ask(
                     change(
                         context,

@@ -62,9 +62,7 @@ public final class DescribeQuorumHandler implements RequestHandler<DescribeQuoru
       return;
     }
     ResponseSender.sendWhenDone(
-        controller
-            .onBehalfOf(context.access().client(), context.access().account())
-            .ask(new DescribeQuorum()),
+        context.access().asClientOf(controller).ask(new DescribeQuorum()),
         status -> answer(status, context.version()),
         refusal ->
             new DescribeQuorumResponseData()

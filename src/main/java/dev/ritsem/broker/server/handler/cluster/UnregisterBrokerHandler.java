@@ -52,9 +52,7 @@ public final class UnregisterBrokerHandler implements RequestHandler<UnregisterB
       return;
     }
     ResponseSender.sendWhenDone(
-        controller
-            .onBehalfOf(context.access().client(), context.access().account())
-            .ask(new UnregisterBroker(new BrokerId(id))),
+        context.access().asClientOf(controller).ask(new UnregisterBroker(new BrokerId(id))),
         forgotten -> new UnregisterBrokerResponseData(),
         UnregisterBrokerHandler::answer,
         reply);

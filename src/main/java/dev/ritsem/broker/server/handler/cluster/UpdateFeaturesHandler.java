@@ -47,8 +47,9 @@ public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeature
                         direction(update, context.version())))
             .toList();
     ResponseSender.sendLazilyWhenDone(
-        controller
-            .onBehalfOf(context.access().client(), context.access().account())
+        context
+            .access()
+            .asClientOf(controller)
             .ask(new UpdateFeatures(updates, request.validateOnly())),
         changed -> done(updates, context.version()),
         UpdateFeaturesHandler::refused,

@@ -98,7 +98,7 @@ final class ConfigChanges {
         outcomes.put(change, known);
       }
     }
-    Controller requested = controller.onBehalfOf(access.client(), access.account());
+    Controller requested = access.asClientOf(controller);
     CompletionStage<IdentityHashMap<Change, Outcome>> all =
         CompletableFuture.completedFuture(outcomes);
     for (Map.Entry<ConfigResource.Type, List<Change>> some : open.entrySet()) {

@@ -48,8 +48,9 @@ public final class AlterPartitionReassignmentsHandler
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->
-                controller
-                    .onBehalfOf(context.access().client(), context.access().account())
+                context
+                    .access()
+                    .asClientOf(controller)
                     .ask(new AlterReassignments(wanted, factorMayChange), timeout)),
         results ->
             answer(factorMayChange, named.answered(results, "Unable to find partition %s:%d.")),

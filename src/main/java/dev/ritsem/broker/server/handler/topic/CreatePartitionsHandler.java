@@ -53,8 +53,9 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->
-                controller
-                    .onBehalfOf(context.access().client(), context.access().account())
+                context
+                    .access()
+                    .asClientOf(controller)
                     .ask(
                         new CreatePartitions(
                             topics,

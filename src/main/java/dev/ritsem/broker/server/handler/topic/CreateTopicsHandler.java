@@ -78,8 +78,9 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->
-                controller
-                    .onBehalfOf(context.access().client(), context.access().account())
+                context
+                    .access()
+                    .asClientOf(controller)
                     .ask(
                         new CreateTopics(
                             topics,

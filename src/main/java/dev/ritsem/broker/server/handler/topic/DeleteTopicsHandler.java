@@ -68,8 +68,9 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->
-                controller
-                    .onBehalfOf(context.access().client(), context.access().account())
+                context
+                    .access()
+                    .asClientOf(controller)
                     .ask(
                         new DeleteTopics(
                             topics, context.mutationClient(FIRST_VERSION_WITH_STRICT_QUOTA)),

@@ -59,8 +59,9 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
         ControllerTimeout.within(
             request.timeoutMs(),
             timeout ->
-                controller
-                    .onBehalfOf(context.access().client(), context.access().account())
+                context
+                    .access()
+                    .asClientOf(controller)
                     .ask(new ElectLeaders(type, partitions), timeout)),
         results ->
             answer(

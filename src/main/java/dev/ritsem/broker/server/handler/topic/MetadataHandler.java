@@ -123,8 +123,9 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
       return;
     }
     ResponseSender.sendLazilyWhenDone(
-        controller
-            .onBehalfOf(context.access().client(), context.access().account())
+        context
+            .access()
+            .asClientOf(controller)
             .ask(new CreateTopics(missing, false, context.mutationClient(Integer.MAX_VALUE))),
         results ->
             answer(request, wanted, context, errors(results))

@@ -1,7 +1,6 @@
 package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
@@ -50,13 +49,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
   private static final int NOT_FOUND = 404;
   private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
   private static final JsonMapper JSON =
-      JsonMapper.builder(
-              UntrustedJson.factory()
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder()
-                          .maxTokenCount(UntrustedJson.VALUE_TOKENS_MAX)
-                          .build())
-                  .build())
+      UntrustedJson.valueMapper()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();

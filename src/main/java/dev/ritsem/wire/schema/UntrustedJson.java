@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
 import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
@@ -72,5 +73,14 @@ public final class UntrustedJson {
 
   public static JsonMapper.Builder mapper() {
     return JsonMapper.builder(factory().build());
+  }
+
+  /** Reads trees of up to {@link #VALUE_TOKENS_MAX} tokens. */
+  public static JsonMapper.Builder valueMapper() {
+    return JsonMapper.builder(
+        factory()
+            .streamReadConstraints(
+                StreamReadConstraints.builder().maxTokenCount(VALUE_TOKENS_MAX).build())
+            .build());
   }
 }

@@ -1,7 +1,6 @@
 package dev.ritsem.client.internal.connect;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -62,15 +61,7 @@ public final class ConnectRest {
   /** Begins a message that lists all plugins with their files. */
   private static final String NO_CLASS = "Failed to find any class";
 
-  private static final JsonMapper JSON =
-      JsonMapper.builder(
-              UntrustedJson.factory()
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder()
-                          .maxTokenCount(UntrustedJson.VALUE_TOKENS_MAX)
-                          .build())
-                  .build())
-          .build();
+  private static final JsonMapper JSON = UntrustedJson.valueMapper().build();
 
   private final URI url;
   private final @Nullable WorkerCredentials credentials;

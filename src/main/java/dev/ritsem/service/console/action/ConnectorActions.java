@@ -149,7 +149,8 @@ final class ConnectorActions {
     Map<String, @Nullable String> given = body.texts("config");
     if (given.size() > SETTINGS_MAX) {
       throw HttpException.badRequest(
-          "A connector can have at most %s settings here.".formatted(SETTINGS_MAX));
+          "The console takes at most %s settings for a connector, but this one has %s. Create it with 'ritsem connect apply'."
+              .formatted(SETTINGS_MAX, given.size()));
     }
     Map<String, String> config = new TreeMap<>();
     given.forEach((key, value) -> config.put(key, value == null ? "" : value));

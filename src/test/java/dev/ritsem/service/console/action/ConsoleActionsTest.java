@@ -29,6 +29,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -469,6 +471,14 @@ class ConsoleActionsTest {
       call("ada", "POST", "/api/connectors", body.formatted("Good"), 403);
       assertThat(call("root", "POST", "/api/connectors", body.formatted("Bad"), 400).toString())
           .contains("topic: required");
+      String manySettings =
+          IntStream.range(0, 1_000)
+              .mapToObj(i -> "\",\"s" + i + "\":\"")
+              .collect(Collectors.joining());
+      assertThat(
+              call("root", "POST", "/api/connectors", body.formatted("Good" + manySettings), 400)
+                  .toString())
+          .contains("at most 1000 settings", "has 1003");
       call("root", "GET", "/api/connectors/db/settings", "", 404);
       call("root", "POST", "/api/connectors", body.formatted("Good"), 200);
       assertThat(call("root", "POST", "/api/connectors", body.formatted("Good"), 400).toString())

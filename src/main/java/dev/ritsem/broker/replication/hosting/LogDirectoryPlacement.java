@@ -12,6 +12,7 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,8 +34,8 @@ final class LogDirectoryPlacement {
   private final Predicate<Path> isCordoned;
   private final Map<TopicIdPartition, ReplicaDirectory> placed = new HashMap<>();
 
-  /** Directories that clients have chosen for partitions without a replica here. */
-  private final Map<TopicPartition, ReplicaDirectory> wanted = new HashMap<>();
+  /** Directories that clients have chosen for partitions without a replica here, oldest first. */
+  private final Map<TopicPartition, ReplicaDirectory> wanted = new LinkedHashMap<>();
 
   /** The number of {@link #placed} replicas per directory. */
   private final Map<ReplicaDirectory, Integer> counts = new HashMap<>();
@@ -118,10 +119,15 @@ final class LogDirectoryPlacement {
         .orElse(directories.get(0));
   }
 
-  /** A replica that is created later goes to this directory. */
+  /**
+   * A replica that is created later goes to this directory, unless {@link #WANTED_MAX} other
+   * choices come first. Kafka's tools repeat their request until the replica exists, and so move it
+   * then.
+   */
   void want(TopicPartition partition, ReplicaDirectory directory) {
-    if (wanted.size() < WANTED_MAX) {
-      wanted.put(partition, directory);
+    wanted.put(partition, directory);
+    if (wanted.size() > WANTED_MAX) {
+      wanted.remove(wanted.keySet().iterator().next());
     }
   }
 

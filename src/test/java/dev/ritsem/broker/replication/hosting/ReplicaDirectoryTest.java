@@ -526,6 +526,20 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void directoriesChosenForReplicasThatNeverCameGiveWayToNewChoices() {
+    ReplicaDirectory first = home("/a");
+    ReplicaDirectory second = home("/b");
+    LogDirectoryPlacement placement =
+        new LogDirectoryPlacement(SELF, List.of(first, second), path -> false);
+    for (int partition = 0; partition <= 10_000; partition++) {
+      placement.want(new TopicPartition("topic", partition), second);
+    }
+
+    assertThat(placement.place(new TopicIdPartition(NEW, "topic", 10_000))).isSameAs(second);
+    assertThat(placement.place(new TopicIdPartition(NEW, "topic", 0))).isSameAs(first);
+  }
+
+  @Test
   void aLogThatMayBeInAnOfflineDirectoryIsNotCreatedAgain() {
     ReplicaDirectory home =
         new ReplicaDirectory(

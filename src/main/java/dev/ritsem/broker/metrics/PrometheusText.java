@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,11 +31,8 @@ public final class PrometheusText {
   /** Whole numbers up to here are written without an exponent, and exactly. */
   private static final double WHOLE_MAX = 1L << 53;
 
-  /** Rows of a table that are written together. */
-  private static final int ROWS_MAX = 1_000;
-
-  /** A part has at least these characters, unless it is the last one. */
-  private static final int PART_CHARS = 256 * 1024;
+  /** A part ends with the line that reaches these characters, each of up to three bytes. */
+  private static final int PART_CHARS = 64 * 1024;
 
   /** A reference to a row, and a small object that may have been created for this text. */
   private static final int ROW_BYTES = 40;
@@ -60,8 +57,10 @@ public final class PrometheusText {
    * Some lines of a family.
    *
    * @param header of the family
+   * @param count at least 1
+   * @param line writes the one with an index, or nothing
    */
-  private record Series(String header, Consumer<StringBuilder> lines) {}
+  private record Series(String header, int count, ObjIntConsumer<StringBuilder> line) {}
 
   /** A single value with its labels. */
   public record Sample(Kind kind, Map<String, String> labels, double value) {}
@@ -102,15 +101,13 @@ public final class PrometheusText {
     }
     for (Column<R> column : table.columns()) {
       PrometheusName name = PrometheusName.of(column.name(), column.kind());
-      for (int i = 0; name != null && i < rows.size(); i += ROWS_MAX) {
-        int from = i;
-        int to = Math.min(rows.size(), i + ROWS_MAX);
+      if (name != null && !rows.isEmpty()) {
         add(
             name,
-            text -> {
-              for (R row : rows.subList(from, to)) {
-                write(text, name, labels(table, row), column.value().applyAsDouble(row));
-              }
+            rows.size(),
+            (text, index) -> {
+              R row = rows.get(index);
+              write(text, name, labels(table, row), column.value().applyAsDouble(row));
             });
       }
     }
@@ -152,7 +149,8 @@ public final class PrometheusText {
     PrometheusName name = new PrometheusName(family, PrometheusName.typeOf(kind), "");
     add(
         name,
-        text -> {
+        1,
+        (text, index) -> {
           Sample now = sample.get();
           if (now != null && isShown(now.labels())) {
             write(text, name, PrometheusName.labels(now.labels()), now.value());
@@ -167,7 +165,7 @@ public final class PrometheusText {
     return this;
   }
 
-  private void add(PrometheusName name, Consumer<StringBuilder> lines) {
+  private void add(PrometheusName name, int count, ObjIntConsumer<StringBuilder> line) {
     // The count of a summary belongs to its family.
     String family =
         name.type().isEmpty()
@@ -178,7 +176,7 @@ public final class PrometheusText {
         known.isEmpty() ? "# TYPE " + family + ' ' + name.type() + '\n' : known.get(0).header();
     heldBytes += SERIES_BYTES + name.family().length() + name.labels().length();
     heldBytes += known.isEmpty() ? FAMILY_BYTES + header.length() : 0;
-    known.add(new Series(header, lines));
+    known.add(new Series(header, count, line));
   }
 
   private static void write(StringBuilder text, PrometheusName name, String labels, double value) {
@@ -212,41 +210,7 @@ public final class PrometheusText {
    * text has 16 MB: a few of these would fill the heap, and then the node stops for a collection.
    */
   public Iterator<String> parts() {
-    Iterator<Series> rest = families.values().stream().flatMap(List::stream).iterator();
-    StringBuilder text = new StringBuilder();
-    return new Iterator<>() {
-      /** The last one that was written. */
-      private String header = "";
-
-      @Override
-      public boolean hasNext() {
-        return rest.hasNext();
-      }
-
-      @Override
-      public String next() {
-        text.setLength(0);
-        do {
-          write(rest.next());
-        } while (rest.hasNext() && text.length() < PART_CHARS);
-        return text.toString();
-      }
-
-      private void write(Series series) {
-        int start = text.length();
-        try {
-          series.lines().accept(text);
-        } catch (RuntimeException e) {
-          // The others are still of use.
-          text.setLength(start);
-          log.error("Cannot read metric {}", series.header().strip(), e);
-        }
-        if (text.length() > start && !series.header().equals(header)) {
-          header = series.header();
-          text.insert(start, header);
-        }
-      }
-    };
+    return new Parts(families.values().stream().flatMap(List::stream).toList());
   }
 
   @Override
@@ -256,13 +220,63 @@ public final class PrometheusText {
     return text.toString();
   }
 
+  /** Keeps no text between two parts, because a reader can take its time. */
+  private static final class Parts implements Iterator<String> {
+    private final List<Series> all;
+
+    /** Where the next line is: the index of its series, and its index in that. */
+    private int series;
+
+    private int line;
+
+    /** The last one that was written. */
+    private String header = "";
+
+    Parts(List<Series> all) {
+      this.all = all;
+    }
+
+    @Override
+    public boolean hasNext() {
+      return series < all.size();
+    }
+
+    @Override
+    public String next() {
+      StringBuilder text = new StringBuilder();
+      do {
+        writeLine(all.get(series), text);
+      } while (hasNext() && text.length() < PART_CHARS);
+      return text.toString();
+    }
+
+    private void writeLine(Series current, StringBuilder text) {
+      int start = text.length();
+      try {
+        current.line().accept(text, line++);
+      } catch (RuntimeException e) {
+        // The others are still of use.
+        text.setLength(start);
+        log.error("Cannot read metric {}", current.header().strip(), e);
+      }
+      if (text.length() > start && !current.header().equals(header)) {
+        header = current.header();
+        text.insert(start, header);
+      }
+      if (line == current.count()) {
+        series++;
+        line = 0;
+      }
+    }
+  }
+
   /** The metrics that are no rows of a table. */
   private final class Values implements MetricsObserver {
     @Override
     public void added(MetricName name, Kind kind, Supplier<? extends Number> value) {
       PrometheusName series = PrometheusName.of(name, kind);
       if (series != null && isShown(name.tags())) {
-        add(series, text -> write(text, series, "", value.get().doubleValue()));
+        add(series, 1, (text, index) -> write(text, series, "", value.get().doubleValue()));
       }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -106,6 +107,21 @@ class PrometheusTextTest {
     List<String> lines = String.join("", parts).lines().toList();
     assertThat(lines).hasSize(1 + 2 * names.size()).startsWith("# TYPE d_name_length gauge");
     assertThat(lines.subList(1, lines.size())).allMatch(line -> line.startsWith("d_name_length{"));
+  }
+
+  @Test
+  void wideLinesDoNotMakeAPartLarger() {
+    List<String> wide = Collections.nCopies(2_000, "€".repeat(255));
+    List<String> parts = new ArrayList<>();
+
+    new PrometheusText(PrometheusText.EVERYTHING)
+        .add(groups(wide))
+        .parts()
+        .forEachRemaining(parts::add);
+
+    assertThat(parts.stream().map(part -> part.getBytes(StandardCharsets.UTF_8).length))
+        .allMatch(bytes -> bytes < 200_000);
+    assertThat(String.join("", parts).lines().count()).isEqualTo(1 + wide.size());
   }
 
   @Test

@@ -32,6 +32,7 @@ class AccountRules {
           "HttpUsers",
           "OpenConnections",
           // ACLs, tokens and Kafka's quotas are defined for principals.
+          "AclAuthorizer",
           "AclSearchCore",
           "CreateDelegationTokenHandler",
           "DelegationTokenExpiryHandlers",

@@ -29,6 +29,19 @@ public record AclRecord(
   /** The wildcard name or host. */
   public static final String ANY_NAME = "*";
 
+  /** Precedes all ACLs with this pattern and principal in the order. */
+  public static AclRecord first(int resourceType, int patternType, String name, String principal) {
+    return new AclRecord(resourceType, patternType, name, principal, "", 0, 0);
+  }
+
+  /** Whether the two differ only in their host, operation or permission. */
+  public boolean hasPatternAndPrincipalOf(AclRecord other) {
+    return principal.equals(other.principal)
+        && resourceName.equals(other.resourceName)
+        && patternType == other.patternType
+        && resourceType == other.resourceType;
+  }
+
   /** Without chained comparators, which would take half of the time of an authorization. */
   @Override
   public int compareTo(AclRecord other) {

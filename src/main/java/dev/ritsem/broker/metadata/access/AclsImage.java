@@ -56,10 +56,8 @@ public record AclsImage(PersistentMap<AclRecord, AclRecord> acls) {
     return acls.values();
   }
 
-  /** The ACLs of a principal on one resource pattern, and those that follow in the order. */
-  public Iterable<AclRecord> from(
-      int resourceType, int patternType, String name, String principal) {
-    AclRecord first = new AclRecord(resourceType, patternType, name, principal, "", 0, 0);
+  /** The ACLs that do not come before this one in the order. It need not exist. */
+  public Iterable<AclRecord> from(AclRecord first) {
     return () -> acls.iteratorFrom(first);
   }
 
@@ -70,15 +68,15 @@ public record AclsImage(PersistentMap<AclRecord, AclRecord> acls) {
     if (name == null || principal == null || !filter.hasExactTypes()) {
       return all();
     }
-    Iterable<AclRecord> from = from(filter.resourceType(), filter.patternType(), name, principal);
-    return StreamSupport.stream(from.spliterator(), false)
-        .takeWhile(acl -> acl.resourceName().equals(name) && acl.principal().equals(principal))
+    AclRecord first = AclRecord.first(filter.resourceType(), filter.patternType(), name, principal);
+    return StreamSupport.stream(from(first).spliterator(), false)
+        .takeWhile(first::hasPatternAndPrincipalOf)
         .toList();
   }
 
   /** The first ACL on a resource pattern, or else the next one in the order; null at the end. */
   public @Nullable AclRecord firstFrom(int resourceType, int patternType, String name) {
-    return acls.firstFrom(new AclRecord(resourceType, patternType, name, "", "", 0, 0));
+    return acls.firstFrom(AclRecord.first(resourceType, patternType, name, ""));
   }
 
   AclsImage with(AclRecord acl) {

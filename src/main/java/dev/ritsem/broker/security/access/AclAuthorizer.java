@@ -71,6 +71,7 @@ public final class AclAuthorizer implements Authorizer {
    */
   private static final class Decisions {
     private final AclsImage acls;
+    private final HostAcls hostAcls;
     private final @Nullable Known[] known = new Known[CACHED_DECISIONS];
     private final @Nullable Searched[] searched = new Searched[CACHED_DECISIONS];
 
@@ -79,16 +80,15 @@ public final class AclAuthorizer implements Authorizer {
 
     Decisions(AclsImage acls) {
       this.acls = acls;
+      this.hostAcls = new HostAcls(acls);
     }
 
     Searched search(AccessQuestion question) {
-      String name = Objects.requireNonNull(question.name());
       int place = place(question);
       Searched made = searched[place];
       if (made == null || !made.question.equals(question)) {
-        made = new Searched(question, new AclSearchCore(acls, question));
-        // The cache must not keep a name that is too long.
-        if (ClientNames.kept(name).equals(name)) {
+        made = new Searched(question, new AclSearchCore(acls, hostAcls, question));
+        if (mayKeep(question)) {
           searched[place] = made;
         }
       }
@@ -152,7 +152,9 @@ public final class AclAuthorizer implements Authorizer {
           Authorizer.super.authorizeByResourceType(request, operation, type)
               == AuthorizationResult.ALLOWED;
       known = new Known(question, new AccessDecision(allowed, "ACLs of all resources"));
-      current.known[place(question)] = known;
+      if (mayKeep(question)) {
+        current.known[place(question)] = known;
+      }
     }
     return result(known.decision);
   }
@@ -164,7 +166,8 @@ public final class AclAuthorizer implements Authorizer {
   /** Decides a question as for a request, but logs nothing. */
   AccessDecision explain(AccessQuestion question) {
     Decisions current = decisions();
-    return decide(current, new AclSearchCore(current.acls, question), question.operation());
+    return decide(
+        current, new AclSearchCore(current.acls, current.hostAcls, question), question.operation());
   }
 
   private AccessDecision decide(Decisions current, AclSearchCore search, AclOperation operation) {
@@ -183,6 +186,16 @@ public final class AclAuthorizer implements Authorizer {
       decisions = current;
     }
     return current;
+  }
+
+  /** The cache is not charged to anyone, so it keeps no long names. */
+  private static boolean mayKeep(AccessQuestion question) {
+    return isShort(question.principal().getName())
+        && isShort(Objects.requireNonNullElse(question.name(), ""));
+  }
+
+  private static boolean isShort(String name) {
+    return ClientNames.kept(name).length() == name.length();
   }
 
   private static int place(Object key) {

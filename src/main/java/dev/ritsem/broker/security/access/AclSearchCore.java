@@ -4,13 +4,9 @@ import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.access.AclsImage;
 import dev.ritsem.wire.calls.AccessDecision;
 import dev.ritsem.wire.calls.AclText;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.server.authorizer.internals.CidrUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,20 +32,22 @@ final class AclSearchCore {
   private static final String ALL_PRINCIPALS = "User:*";
 
   private final AclsImage acls;
+  private final HostAcls hostAcls;
   private final int type;
   private final String principal;
   private final String host;
   private final String name;
 
-  /** Those whose pattern, principal and host fit, for any operation. */
-  private final List<AclRecord> applying = new ArrayList<>();
+  /** Of those whose pattern, principal and host fit. */
+  private final DecidingAcls deciding = new DecidingAcls();
 
   /** Whether the resource has an ACL, of any principal. */
   private boolean found;
 
   /** Searches for all operations on the resource of this question; nothing changes afterwards. */
-  AclSearchCore(AclsImage acls, AccessQuestion question) {
+  AclSearchCore(AclsImage acls, HostAcls hostAcls, AccessQuestion question) {
     this.acls = acls;
+    this.hostAcls = hostAcls;
     this.type = question.type().code();
     this.principal = question.principal().getPrincipalType() + ":" + question.principal().getName();
     this.host = question.client().getHostAddress();
@@ -65,7 +63,7 @@ final class AclSearchCore {
    * @param withoutAcl the decision about a resource without any ACL
    */
   static AccessDecision decide(AclsImage acls, AccessQuestion question, AccessDecision withoutAcl) {
-    return new AclSearchCore(acls, question)
+    return new AclSearchCore(acls, new HostAcls(acls), question)
         .decide(question.operation(), withoutAcl, AclSearchCore::decisionBy);
   }
 
@@ -81,22 +79,9 @@ final class AclSearchCore {
    */
   AccessDecision decide(
       AclOperation operation, AccessDecision withoutAcl, Function<AclRecord, AccessDecision> by) {
-    AclRecord allowing = null;
-    AclRecord denying = null;
-    for (AclRecord acl : applying) {
-      AclOperation named = AclOperation.fromCode((byte) acl.operation());
-      boolean fits = named == operation || named == AclOperation.ALL;
-      if (acl.permission() == AclPermissionType.DENY.code()) {
-        denying = fits ? acl : denying;
-      } else if (fits || implies(named, operation)) {
-        allowing = acl;
-      }
-    }
-    if (denying != null) {
-      return by.apply(denying);
-    }
-    if (allowing != null) {
-      return by.apply(allowing);
+    AclRecord acl = deciding.about(operation);
+    if (acl != null) {
+      return by.apply(acl);
     }
     return found ? CLOSED : withoutAcl;
   }
@@ -152,46 +137,23 @@ final class AclSearchCore {
   }
 
   private void visit(int patternType, String pattern, String of) {
-    for (AclRecord acl : acls.from(type, patternType, pattern, of)) {
-      if (!acl.principal().equals(of)
-          || !acl.resourceName().equals(pattern)
-          || acl.patternType() != patternType
-          || acl.resourceType() != type) {
+    AclRecord first = AclRecord.first(type, patternType, pattern, of);
+    for (AclRecord acl : acls.from(first)) {
+      if (!acl.hasPatternAndPrincipalOf(first)) {
         return;
       }
-      if (hostFits(acl.host())) {
-        applying.add(acl);
+      if (!acl.host().equals(AclRecord.ANY_NAME)) {
+        deciding.addAll(hostAcls.from(acl, host));
+        return;
       }
+      deciding.add(acl);
     }
-  }
-
-  private boolean hostFits(String pattern) {
-    return pattern.equals(AclRecord.ANY_NAME)
-        || pattern.equals(host)
-        || CidrUtils.isInRange(host, isIpv6Address(pattern) ? pattern + "/128" : pattern);
-  }
-
-  /** An IPv6 address has several spellings. By its text alone, a denial might never apply. */
-  private static boolean isIpv6Address(String pattern) {
-    return pattern.indexOf(':') >= 0 && pattern.indexOf('/') < 0;
-  }
-
-  private static boolean implies(AclOperation named, AclOperation operation) {
-    return switch (operation) {
-      case DESCRIBE ->
-          named == AclOperation.READ
-              || named == AclOperation.WRITE
-              || named == AclOperation.DELETE
-              || named == AclOperation.ALTER;
-      case DESCRIBE_CONFIGS -> named == AclOperation.ALTER_CONFIGS;
-      default -> false;
-    };
   }
 
   /** The decision about whatever this ACL applies to. */
   static AccessDecision decisionBy(AclRecord acl) {
     return new AccessDecision(
-        acl.permission() != AclPermissionType.DENY.code(),
+        !DecidingAcls.denies(acl),
         "the ACL '" + AclText.of(AclBindings.binding(acl)) + "' applies");
   }
 }

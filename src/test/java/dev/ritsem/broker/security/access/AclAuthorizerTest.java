@@ -7,11 +7,14 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.Allocations;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.RetainedHeap;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,6 +129,47 @@ class AclAuthorizerTest {
         .containsExactly(AclOperation.READ, AclOperation.DESCRIBE);
     assertThat(access.allowsQuietly(AclOperation.CREATE, ResourceType.TOPIC, "b")).isFalse();
     assertThat(uses[0]).isEqualTo(2 * ofOneSearch);
+  }
+
+  /** Kafka's library parses both the range and the address for each comparison. */
+  @Test
+  void theRangesOfAPatternAreComparedOnceForAllNames() throws Exception {
+    create(acl("User:*", AclOperation.READ, PatternType.LITERAL, "*", "127.0.0.0/8"));
+    long withOneRange = Allocations.bytesOf(() -> allowedOf("a", 1_000));
+    for (int i = 0; i < 50; i++) {
+      create(acl("User:*", AclOperation.READ, PatternType.LITERAL, "*", "10." + i + ".0.0/16"));
+    }
+
+    assertThat(Allocations.bytesOf(() -> allowedOf("b", 1_000))).isLessThan(2 * withOneRange);
+    assertThat(allowedOf("c", 10)).isEqualTo(10);
+    SomeRequest elsewhere = new SomeRequest(ANN.principal(), InetAddress.getByName("10.50.0.1"));
+    assertThat(allows(elsewhere, AclOperation.READ, "c0")).isFalse();
+  }
+
+  private long allowedOf(String prefix, int names) {
+    return IntStream.range(0, names)
+        .filter(i -> allows(ANN, AclOperation.READ, prefix + i))
+        .count();
+  }
+
+  @Test
+  void aCachedSearchKeepsNeitherAllOfItsAclsNorALongPrincipal() {
+    for (int length = 1; length <= 200; length++) {
+      for (AclOperation operation : List.of(AclOperation.READ, AclOperation.WRITE)) {
+        create(acl("User:*", operation, PatternType.PREFIXED, "a".repeat(length), "*"));
+      }
+    }
+    allowedOf("a".repeat(200), 1);
+    long before = RetainedHeap.of(authorizer);
+
+    for (int i = 0; i < 1_000; i++) {
+      allows(
+          new SomeRequest(i % 2 == 0 ? "ann" : "x".repeat(10_000) + i),
+          AclOperation.READ,
+          "a".repeat(200) + i);
+    }
+
+    assertThat(RetainedHeap.of(authorizer) - before).isLessThan(500 * 1_000);
   }
 
   private static AccessQuestion reading(String topic) {

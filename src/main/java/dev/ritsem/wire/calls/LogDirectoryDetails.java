@@ -1,7 +1,9 @@
 package dev.ritsem.wire.calls;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.lang.management.ManagementFactory;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -27,7 +29,7 @@ public record LogDirectoryDetails(
 
   public LogDirectoryDetails {
     strays = List.copyOf(strays);
-    copies = Map.copyOf(copies);
+    copies = Collections.unmodifiableMap(PartitionOrder.copyOf(copies));
     restarts = List.copyOf(restarts);
   }
 

@@ -2,10 +2,10 @@ package dev.ritsem.wire.calls;
 
 import dev.ritsem.wire.calls.LogDirectoryDetails.OpenFiles;
 import dev.ritsem.wire.calls.LogDirectoryDetails.Stray;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -47,12 +47,14 @@ public record StorageReport(
    * @param isFirst whether it is the broker's first directory, which stands for the whole broker
    */
   public LogDirectoryDetails of(String path, Set<TopicPartition> partitions, boolean isFirst) {
+    Map<TopicPartition, RemoteCopy> own = PartitionOrder.newMap();
+    copies.stream()
+        .filter(copy -> partitions.contains(copy.id()))
+        .forEach(copy -> own.put(copy.id(), copy.state()));
     return new LogDirectoryDetails(
         strays.getOrDefault(path, List.of()),
         files,
-        copies.stream()
-            .filter(copy -> partitions.contains(copy.id()))
-            .collect(Collectors.toMap(Copy::id, Copy::state)),
+        own,
         isFirst ? integrity : IntegrityReport.NONE,
         isFirst ? restarts : List.of(),
         isFirst ? resources : ResourceReport.NONE);

@@ -21,7 +21,8 @@ public record Responses<K, V>(Map<K, V> values, Map<K, Throwable> failures) {
   public Responses {
     // Some operations have no value, but null.
     values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
-    failures = Map.copyOf(failures);
+    // Map.copyOf is slow with the neighbouring hashes of partitions.
+    failures = Collections.unmodifiableMap(new HashMap<>(failures));
   }
 
   /** The same failure for all keys, for example that of their broker. */

@@ -9,18 +9,17 @@ import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.client.internal.diagnostics.GroupReader;
 import dev.ritsem.client.internal.diagnostics.RecordFetch;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +64,7 @@ public final class RecordSearch {
   private final Clock clock;
   private final Timers timers;
   private final long startNanos;
-  private final Map<TopicPartition, Range> ranges = new TreeMap<>(BY_NAME);
+  private final Map<TopicPartition, Range> ranges = PartitionOrder.newMap();
   private final List<String> missing = new ArrayList<>();
   private @Nullable ClusterState state;
 
@@ -76,9 +75,6 @@ public final class RecordSearch {
   private int roundRobin;
   private long found;
   private long bytes;
-
-  private static final Comparator<TopicPartition> BY_NAME =
-      Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
   /**
    * What to search.

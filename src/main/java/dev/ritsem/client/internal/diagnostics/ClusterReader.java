@@ -13,6 +13,7 @@ import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
 import dev.ritsem.wire.calls.ConsoleReport;
 import dev.ritsem.wire.calls.RitsemCall;
 import dev.ritsem.wire.calls.RitsemCalls;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.ClusterQueries;
@@ -32,7 +33,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.internals.AdminApiHandler;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -42,9 +42,14 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.jspecify.annotations.Nullable;
@@ -177,14 +182,6 @@ public final class ClusterReader {
     return parts.at(new BrokerId(broker), api, request, response);
   }
 
-  /** Sends each broker an operation on its keys. Those without a value are missing. */
-  <K, V> CompletionStage<Map<K, V>> askEach(
-      Map<BrokerId, List<K>> keys,
-      int keysPerRequestMax,
-      Supplier<? extends AdminApiHandler<K, V>> operation) {
-    return parts.at(keys, keysPerRequestMax, operation).thenApply(Responses::values);
-  }
-
   /** Sends an operation of Kafka's admin client. Keys without a value are missing. */
   <K, V> CompletionStage<Map<K, V>> askOne(
       int broker, Collection<K> keys, AdminApiHandler<K, V> operation) {
@@ -304,29 +301,68 @@ public final class ClusterReader {
   /** The same with the partitions by their leaders. */
   public CompletionStage<Map<TopicPartition, Long>> offsets(
       Map<BrokerId, List<TopicPartition>> byLeader, long timestamp) {
-    Map<TopicPartition, Long> timestamps = new HashMap<>();
-    byLeader
-        .values()
-        .forEach(some -> some.forEach(partition -> timestamps.put(partition, timestamp)));
-    // A search by time reads the log.
-    return (timestamp >= 0 ? cluster : parts)
-        .at(
-            byLeader,
-            PARTITIONS_PER_REQUEST_MAX,
-            () -> ClusterQueries.offsets(timestamps, SEARCH_MS_MAX))
+    CompletionStage<Map<TopicPartition, Long>> all =
+        CompletableFuture.completedFuture(PartitionOrder.newMap());
+    for (var led : byLeader.entrySet()) {
+      BrokerId leader = led.getKey();
+      for (var some : ClusterClient.parts(led.getValue(), PARTITIONS_PER_REQUEST_MAX)) {
+        var found =
+            timestamp >= 0 ? search(leader, some, timestamp) : bounds(leader, some, timestamp);
+        all = all.thenCombine(found, ClusterReader::withAll);
+      }
+    }
+    return all;
+  }
+
+  /** A search by time reads the log, so it has more time than other questions. */
+  private CompletionStage<Map<TopicPartition, Long>> search(
+      BrokerId leader, List<TopicPartition> partitions, long timestamp) {
+    Map<TopicPartition, Long> timestamps = PartitionOrder.newMap();
+    partitions.forEach(partition -> timestamps.put(partition, timestamp));
+    return cluster
+        .at(leader, partitions, ClusterQueries.offsets(timestamps, SEARCH_MS_MAX))
         .thenApply(
             found -> {
-              Map<TopicPartition, Long> offsets = new HashMap<>();
-              found
-                  .values()
-                  .forEach(
-                      (partition, one) -> {
-                        if (one.offset() >= 0 || timestamp >= 0) {
-                          offsets.put(partition, one.offset());
-                        }
-                      });
+              Map<TopicPartition, Long> offsets = PartitionOrder.newMap();
+              found.values().forEach((partition, one) -> offsets.put(partition, one.offset()));
               return offsets;
             });
+  }
+
+  /** The starts or ends. Kafka's handler would be slow for topics with equal hashes. */
+  private CompletionStage<Map<TopicPartition, Long>> bounds(
+      BrokerId leader, List<TopicPartition> partitions, long bound) {
+    Map<String, ListOffsetsTopic> topics = new HashMap<>();
+    // A leader refuses a partition that is named twice.
+    Set<TopicPartition> distinct = PartitionOrder.newSet();
+    distinct.addAll(partitions);
+    for (TopicPartition one : distinct) {
+      topics
+          .computeIfAbsent(one.topic(), name -> new ListOffsetsTopic().setName(name))
+          .partitions()
+          .add(new ListOffsetsPartition().setPartitionIndex(one.partition()).setTimestamp(bound));
+    }
+    ListOffsetsRequestData request =
+        new ListOffsetsRequestData()
+            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+            .setTimeoutMs(SEARCH_MS_MAX)
+            .setTopics(List.copyOf(topics.values()));
+    return parts
+        .at(leader, ApiKeys.LIST_OFFSETS, request, ListOffsetsResponseData.class)
+        .thenApply(ClusterReader::known)
+        .exceptionally(unreachable -> Map.of());
+  }
+
+  private static Map<TopicPartition, Long> known(ListOffsetsResponseData response) {
+    Map<TopicPartition, Long> offsets = PartitionOrder.newMap();
+    for (var topic : response.topics()) {
+      for (var one : topic.partitions()) {
+        if (one.errorCode() == ErrorCode.NONE.code() && one.offset() >= 0) {
+          offsets.put(new TopicPartition(topic.name(), one.partitionIndex()), one.offset());
+        }
+      }
+    }
+    return offsets;
   }
 
   /** All settings of a node; those that are secret have no value. */
@@ -418,14 +454,13 @@ public final class ClusterReader {
       Collection<? extends CompletionStage<Map<K, V>>> stages) {
     CompletionStage<Map<K, V>> all = CompletableFuture.completedFuture(new HashMap<>());
     for (CompletionStage<Map<K, V>> stage : stages) {
-      all =
-          all.thenCombine(
-              stage.exceptionally(failure -> Map.of()),
-              (sum, more) -> {
-                sum.putAll(more);
-                return sum;
-              });
+      all = all.thenCombine(stage.exceptionally(failure -> Map.of()), ClusterReader::withAll);
     }
     return all;
+  }
+
+  private static <K, V> Map<K, V> withAll(Map<K, V> sum, Map<K, V> more) {
+    sum.putAll(more);
+    return sum;
   }
 }

@@ -4,6 +4,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.internal.diagnostics.ListedGroups.Listed;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -184,7 +185,7 @@ final class GroupOffsetReader {
     if (group.errorCode() != ErrorCode.NONE.code()) {
       return unknown(coordinator, Errors.forCode(group.errorCode()).exception());
     }
-    Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
+    Map<TopicPartition, GroupOffset> offsets = PartitionOrder.newMap();
     for (var topic : group.topics()) {
       for (var partition : topic.partitions()) {
         if (partition.errorCode() == ErrorCode.NONE.code() && partition.committedOffset() >= 0) {
@@ -226,7 +227,7 @@ final class GroupOffsetReader {
   private static Map<String, GroupOffsets> offsets(DescribeShareGroupOffsetsResponseData response) {
     Map<String, GroupOffsets> groups = new HashMap<>();
     for (var group : response.groups()) {
-      Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
+      Map<TopicPartition, GroupOffset> offsets = PartitionOrder.newMap();
       String unknown = refusal(group.errorCode(), group.errorMessage());
       for (var topic : group.topics()) {
         for (var partition : topic.partitions()) {

@@ -8,11 +8,11 @@ import dev.ritsem.client.internal.diagnostics.GroupOffsetReader.GroupOffset;
 import dev.ritsem.client.internal.diagnostics.GroupOffsetReader.GroupOffsets;
 import dev.ritsem.client.internal.diagnostics.ListedGroups.Listed;
 import dev.ritsem.client.internal.diagnostics.NextRecordReader.Position;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -271,8 +271,8 @@ public final class GroupReader {
       Collection<Listed> groups,
       Map<String, GroupOffsets> offsets,
       Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
-    Set<TopicPartition> all = new HashSet<>();
-    Set<TopicPartition> withoutOffset = new HashSet<>();
+    Set<TopicPartition> all = PartitionOrder.newSet();
+    Set<TopicPartition> withoutOffset = PartitionOrder.newSet();
     for (GroupOffsets own : offsets.values()) {
       for (TopicPartition partition : partitionsOf(state, own)) {
         all.add(partition);
@@ -470,10 +470,11 @@ public final class GroupReader {
             held.put(group.group(), partitions);
           }
         });
+    Set<TopicPartition> seen = PartitionOrder.newSet();
     return held.isEmpty()
         ? CompletableFuture.completedFuture(groups)
         : transactions
-            .read(state, held.values().stream().flatMap(List::stream).distinct().toList())
+            .read(state, held.values().stream().flatMap(List::stream).filter(seen::add).toList())
             .thenApply(
                 found ->
                     groups.stream()

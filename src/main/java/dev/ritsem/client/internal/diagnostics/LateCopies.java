@@ -3,9 +3,9 @@ package dev.ritsem.client.internal.diagnostics;
 import dev.ritsem.client.admin.Health.Problem;
 import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.wire.calls.RemoteCopy;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +26,9 @@ final class LateCopies {
     copies.forEach(
         (partition, copy) -> {
           if (copy.isLate()) {
-            byRemedy.computeIfAbsent(copy.next(), first -> new HashMap<>()).put(partition, copy);
+            byRemedy
+                .computeIfAbsent(copy.next(), first -> PartitionOrder.newMap())
+                .put(partition, copy);
           }
         });
     List<Problem> problems = new ArrayList<>();

@@ -10,10 +10,10 @@ import dev.ritsem.wire.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.wire.calls.RemoteCopy;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.calls.StorageReport;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ public final class LogDirectoryReader {
     }
 
     private LogDirectory of(Set<String> topics) {
-      Map<TopicPartition, Long> kept = new HashMap<>(partitions);
+      Map<TopicPartition, Long> kept = PartitionOrder.copyOf(partitions);
       kept.keySet().removeIf(partition -> !topics.contains(partition.topic()));
       return new LogDirectory(broker, path, failed, cordoned, usableBytes, kept, details);
     }
@@ -127,7 +127,7 @@ public final class LogDirectoryReader {
 
     /** The copies of tiered partitions in the remote storage; a node without one comes first. */
     Map<TopicPartition, RemoteCopy> copies() {
-      Map<TopicPartition, RemoteCopy> copies = new HashMap<>();
+      Map<TopicPartition, RemoteCopy> copies = PartitionOrder.newMap();
       for (LogDirectory directory : known) {
         directory
             .details()
@@ -232,7 +232,7 @@ public final class LogDirectoryReader {
       DescribeLogDirsResponseData.DescribeLogDirsResult result,
       StorageReport storage,
       boolean isFirst) {
-    Map<TopicPartition, Long> sizes = new HashMap<>();
+    Map<TopicPartition, Long> sizes = PartitionOrder.newMap();
     for (var topic : result.topics()) {
       for (var partition : topic.partitions()) {
         sizes.put(

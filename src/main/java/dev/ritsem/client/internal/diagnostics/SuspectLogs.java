@@ -9,9 +9,9 @@ import dev.ritsem.wire.calls.IntegrityReport.Difference;
 import dev.ritsem.wire.calls.IntegrityReport.ReplicaLog;
 import dev.ritsem.wire.calls.IntegrityReport.SuspectPartition;
 import dev.ritsem.wire.calls.RemoteCopy;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +50,7 @@ public final class SuspectLogs {
             .flatMap(one -> one.details().integrity().suspects().stream())
             .sorted(ORDER)
             .toList();
-    Map<TopicPartition, SuspectLogs> found = new LinkedHashMap<>();
+    Map<TopicPartition, SuspectLogs> found = PartitionOrder.newMap();
     Map<TopicPartition, RemoteCopy> copies = reports.isEmpty() ? Map.of() : directories.copies();
     for (SuspectPartition report : reports) {
       Topic topic = state.topics().get(report.topic());

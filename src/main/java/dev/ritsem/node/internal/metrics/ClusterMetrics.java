@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -81,7 +83,8 @@ final class ClusterMetrics {
     /** All metrics with labels that may be shown. */
     PrometheusText text(BiPredicate<String, String> shown) {
       List<TopicLag> topics = ClusterMetrics.topics(lags.groups());
-      List<LagRow> rows = lagRows(state, topics);
+      Set<String> withoutRows = new HashSet<>();
+      List<LagRow> rows = lagRows(state, topics, withoutRows::add);
       return new PrometheusText(shown)
           .holding(bytes() + LIST_BYTES * topics.size())
           .add(brokers(state))
@@ -91,7 +94,7 @@ final class ClusterMetrics {
           .add(ClusterMetrics.lags(rows))
           .add(sums(topics))
           .add(groups(lags.groups(), members))
-          .add(unknown(lags, withoutRows(topics, rows)));
+          .add(unknown(lags, withoutRows));
     }
 
     private long bytes() {
@@ -253,8 +256,13 @@ final class ClusterMetrics {
     return value == null ? Double.NaN : value;
   }
 
-  /** As kafka_exporter: all partitions of each topic in which the group has committed something. */
-  private static List<LagRow> lagRows(ClusterState state, List<TopicLag> topics) {
+  /**
+   * As kafka_exporter: all partitions of each topic in which the group has committed something.
+   *
+   * @param skipped is told each group that lacks the rows of a topic
+   */
+  private static List<LagRow> lagRows(
+      ClusterState state, List<TopicLag> topics, Consumer<String> skipped) {
     List<LagRow> rows = new ArrayList<>();
     // If the rows are too many, the widest topics lose theirs.
     for (TopicLag read :
@@ -268,19 +276,11 @@ final class ClusterMetrics {
         for (Partition one : topic.partitions()) {
           rows.add(new LagRow(read.group(), read.topic(), one.index(), known.get(one.index())));
         }
+      } else {
+        skipped.accept(read.group());
       }
     }
     return rows;
-  }
-
-  /** The groups that lack the rows of a topic. */
-  private static Set<String> withoutRows(List<TopicLag> topics, List<LagRow> rows) {
-    Set<List<String>> shown =
-        rows.stream().map(row -> List.of(row.group(), row.topic())).collect(Collectors.toSet());
-    return topics.stream()
-        .filter(read -> !shown.contains(List.of(read.group(), read.topic())))
-        .map(TopicLag::group)
-        .collect(Collectors.toSet());
   }
 
   private static MetricTable<LagRow> lags(List<LagRow> rows) {

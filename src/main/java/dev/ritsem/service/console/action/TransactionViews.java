@@ -4,6 +4,7 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.Admin;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -59,9 +60,7 @@ final class TransactionViews {
           found.transactionTimeoutMs(),
           startMs < 0 ? null : startMs,
           found.topicPartitions().stream()
-              .sorted(
-                  Comparator.comparing(TopicPartition::topic)
-                      .thenComparingInt(TopicPartition::partition))
+              .sorted(PartitionOrder.BY_NAME)
               .limit(PARTITIONS_MAX)
               .map(TopicPartition::toString)
               .toList(),

@@ -8,6 +8,7 @@ import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Columns;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.OutputOption;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Comparator;
@@ -43,7 +44,7 @@ record ApplicationActions(
                 one ->
                     Progress.of(one.getValue().metadata()).stream()
                         .map(progress -> new Input(one.getKey(), progress)))
-            .sorted(Comparator.comparing(Input::partition, GroupScope.BY_NAME))
+            .sorted(Comparator.comparing(Input::partition, PartitionOrder.BY_NAME))
             .toList();
     if (sources.isEmpty()) {
       throw new ToolException(

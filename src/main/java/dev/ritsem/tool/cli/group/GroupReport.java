@@ -6,6 +6,7 @@ import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.TextTable;
 import dev.ritsem.tool.cli.topic.PartialResponses;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -132,7 +133,7 @@ record GroupReport(
   }
 
   private Map<TopicPartition, MemberDescription> owners() {
-    Map<TopicPartition, MemberDescription> owners = new TreeMap<>(GroupScope.BY_NAME);
+    Map<TopicPartition, MemberDescription> owners = PartitionOrder.newMap();
     for (MemberDescription member : group.members()) {
       member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member));
     }
@@ -143,7 +144,7 @@ record GroupReport(
    * The partitions with an offset or an owner, and the others of their topics that have records.
    */
   private Set<TopicPartition> partitions() {
-    Set<TopicPartition> partitions = new TreeSet<>(GroupScope.BY_NAME);
+    Set<TopicPartition> partitions = PartitionOrder.newSet();
     partitions.addAll(committed.keySet());
     partitions.addAll(owners().keySet());
     Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
@@ -321,7 +322,7 @@ record GroupReport(
 
   private static List<JsonObject> json(MemberAssignment assignment) {
     return assignment.topicPartitions().stream()
-        .sorted(GroupScope.BY_NAME)
+        .sorted(PartitionOrder.BY_NAME)
         .map(GroupReport::json)
         .toList();
   }

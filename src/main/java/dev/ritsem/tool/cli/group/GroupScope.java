@@ -5,9 +5,9 @@ import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.topic.PartialResponses;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +24,6 @@ import picocli.CommandLine.Option;
 
 /** Which groups and partitions a command is about. */
 public final class GroupScope {
-  public static final Comparator<TopicPartition> BY_NAME =
-      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
   @Option(names = "--group", paramLabel = "NAME", description = "The group. May be repeated.")
   private List<String> groups = new ArrayList<>();
@@ -140,7 +138,7 @@ public final class GroupScope {
   }
 
   private static Set<TopicPartition> lookUp(ClusterSession session, List<String> names) {
-    Set<TopicPartition> partitions = new TreeSet<>(BY_NAME);
+    Set<TopicPartition> partitions = PartitionOrder.newSet();
     for (String name : names) {
       int colon = name.indexOf(':');
       if (colon < 0) {

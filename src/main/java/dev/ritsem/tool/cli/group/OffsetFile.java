@@ -3,13 +3,13 @@ package dev.ritsem.tool.cli.group;
 import dev.ritsem.base.file.FileFaults;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -62,8 +62,7 @@ final class OffsetFile {
     int first = ofMany ? 1 : 0;
     try {
       offsets
-          .computeIfAbsent(
-              ofMany ? fields[0].trim() : onlyGroup, name -> new TreeMap<>(GroupScope.BY_NAME))
+          .computeIfAbsent(ofMany ? fields[0].trim() : onlyGroup, name -> PartitionOrder.newMap())
           .put(
               new TopicPartition(fields[first].trim(), Integer.parseInt(fields[first + 1].trim())),
               Long.parseLong(fields[first + 2].trim()));

@@ -9,6 +9,7 @@ import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.Columns;
 import dev.ritsem.tool.cli.output.OutputOption;
 import dev.ritsem.tool.cli.output.Plural;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,7 +127,7 @@ final class OffsetResetting {
   private Map<TopicPartition, Long> planned(
       String group, Collection<TopicPartition> partitions, OffsetTarget target) {
     GroupScope.requireTopics(session, partitions);
-    Map<TopicPartition, Long> offsets = new TreeMap<>(GroupScope.BY_NAME);
+    Map<TopicPartition, Long> offsets = PartitionOrder.newMap();
     for (OffsetChange change :
         session.request(admin -> admin.planOffsetReset(group, partitions, target))) {
       if (change.wanted() != change.to()) {

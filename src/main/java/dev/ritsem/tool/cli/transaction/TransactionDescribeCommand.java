@@ -3,9 +3,9 @@ package dev.ritsem.tool.cli.transaction;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.connection.ClusterSession;
-import dev.ritsem.tool.cli.group.GroupScope;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.TextTable;
+import dev.ritsem.wire.protocol.PartitionOrder;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -55,7 +55,7 @@ final class TransactionDescribeCommand extends TransactionalIdSubcommand {
             text(found.transactionStartTimeMs()),
             text(duration),
             found.topicPartitions().stream()
-                .sorted(GroupScope.BY_NAME)
+                .sorted(PartitionOrder.BY_NAME)
                 .map(TopicPartition::toString)
                 .collect(Collectors.joining(","))));
     table.print(out());
@@ -80,6 +80,6 @@ final class TransactionDescribeCommand extends TransactionalIdSubcommand {
           .with("durationMs", duration.getAsLong());
     }
     return json.with(
-        "partitions", found.topicPartitions().stream().sorted(GroupScope.BY_NAME).toList());
+        "partitions", found.topicPartitions().stream().sorted(PartitionOrder.BY_NAME).toList());
   }
 }

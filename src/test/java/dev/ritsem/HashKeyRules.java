@@ -79,8 +79,6 @@ class HashKeyRules {
           "SharedQuota",
           // The table has only the defaults.
           "ConfigDescriptions$Described",
-          // The metrics whose number is up to clients have a limit.
-          "MetricName",
           // They contain a task or a future, which has the hash of its identity.
           "DigestWorkers$Compute",
           "Limiter$Waiting",

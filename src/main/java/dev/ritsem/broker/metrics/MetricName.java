@@ -1,6 +1,8 @@
 package dev.ritsem.broker.metrics;
 
+import dev.ritsem.base.limit.ListOrder;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -13,7 +15,16 @@ import java.util.TreeMap;
  * @param tags distinguish metrics of one type, in order of the keys
  * @param attribute distinguishes values that belong together
  */
-public record MetricName(String domain, String type, Map<String, String> tags, String attribute) {
+public record MetricName(String domain, String type, Map<String, String> tags, String attribute)
+    implements Comparable<MetricName> {
+  /** Keeps hash tables fast if clients choose tags with equal hashes. */
+  private static final Comparator<MetricName> ORDER =
+      Comparator.comparing(MetricName::domain)
+          .thenComparing(MetricName::type)
+          .thenComparing(name -> name.attribute())
+          .thenComparing(name -> name.tags().values(), ListOrder::compare)
+          .thenComparing(name -> name.tags().keySet(), ListOrder::compare);
+
   public MetricName {
     tags = Collections.unmodifiableMap(new TreeMap<>(tags));
   }
@@ -32,5 +43,10 @@ public record MetricName(String domain, String type, Map<String, String> tags, S
   /** This name with another attribute. */
   public MetricName attribute(String name) {
     return new MetricName(domain, type, tags, name);
+  }
+
+  @Override
+  public int compareTo(MetricName other) {
+    return ORDER.compare(this, other);
   }
 }

@@ -1,11 +1,14 @@
 package dev.ritsem.broker.metrics;
 
+import dev.ritsem.base.limit.ListOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +22,7 @@ final class ShownRows<T> {
 
   /** The rows of one table, by key. */
   private static final class Shown<T> {
-    private final Map<List<String>, T> rows = new HashMap<>();
+    private final NavigableMap<List<String>, T> rows = new TreeMap<>(ListOrder::compare);
 
     /** The table's basis when its rows were last compared. */
     private @Nullable Object basis;
@@ -59,7 +62,7 @@ final class ShownRows<T> {
     }
     // Read before the rows: a change in between is noticed the next time.
     shown.basis = basis;
-    Set<List<String>> gone = new HashSet<>(shown.rows.keySet());
+    Set<List<String>> gone = new TreeSet<>(shown.rows.navigableKeySet());
     List<List<String>> added = new ArrayList<>();
     for (R row : table.rows().all()) {
       if (!table.hasBeans(row)) {

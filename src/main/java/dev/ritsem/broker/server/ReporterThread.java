@@ -2,6 +2,7 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.IdleThreads;
+import dev.ritsem.base.limit.HashedCopy;
 import dev.ritsem.broker.metrics.MetricName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ final class ReporterThread {
       begin(() -> reporter.init(new ArrayList<>(metrics.values())));
       return;
     }
-    for (Map.Entry<MetricName, KafkaMetric> old : Map.copyOf(reported).entrySet()) {
+    for (Map.Entry<MetricName, KafkaMetric> old : HashedCopy.of(reported).entrySet()) {
       if (metrics.get(old.getKey()) != old.getValue()) {
         reported.remove(old.getKey());
         call(() -> reporter.metricRemoval(old.getValue()));

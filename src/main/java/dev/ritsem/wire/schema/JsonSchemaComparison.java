@@ -3,18 +3,19 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.base.limit.HeapGuard;
+import dev.ritsem.base.limit.ListOrder;
 import dev.ritsem.base.limit.PeakMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,13 +46,13 @@ final class JsonSchemaComparison {
   private final IdentityHashMap<JsonNode, Integer> numbers = new IdentityHashMap<>();
 
   /** By the numbers of a reader's schema and the writer's: whether the first accepts the others. */
-  private final Map<List<Integer>, Boolean> compared = new HashMap<>();
+  private final Map<List<Integer>, Boolean> compared = new TreeMap<>(ListOrder::compare);
 
   /** The comparisons that hold, in the order in which they were found. */
   private final List<List<Integer>> accepted = new ArrayList<>();
 
   /** The comparisons in progress, with the level of the value. */
-  private final Map<List<Integer>, Integer> open = new HashMap<>();
+  private final Map<List<Integer>, Integer> open = new TreeMap<>(ListOrder::compare);
 
   /** Schemas without those that they contain by {@code allOf} and {@code $ref}. */
   private final IdentityHashMap<JsonNode, JsonNode> alone = new IdentityHashMap<>();

@@ -32,11 +32,11 @@ final class RateQuota {
   private final AtomicInteger throttledConnections = new AtomicInteger();
   private volatile ClientLimits limits = new ClientLimits.Stored(QuotaLimits.NONE);
 
-  /** By the tags of their metrics, in the order of their creation. Guarded by this. */
-  private final Map<Map<String, String>, QuotaUsage> usages = new LinkedHashMap<>();
+  /** By the name of their throttle time, in the order of their creation. Guarded by this. */
+  private final Map<MetricName, QuotaUsage> usages = new LinkedHashMap<>();
 
   /** The usages with metrics. Guarded by this. */
-  private final Map<Map<String, String>, QuotaUsage> shown = new HashMap<>();
+  private final Map<MetricName, QuotaUsage> shown = new HashMap<>();
 
   /**
    * @param clock milliseconds that never go back
@@ -78,7 +78,8 @@ final class RateQuota {
     if (quota == null) {
       return null;
     }
-    QuotaUsage known = usages.get(quota.tags());
+    MetricName name = new MetricName("kafka.server", type.text(), quota.tags(), "throttle-time");
+    QuotaUsage known = usages.get(name);
     if (known != null) {
       known.limit(quota.perSecond());
       return known;
@@ -89,7 +90,7 @@ final class RateQuota {
       oldest.remove();
     }
     QuotaUsage created = new QuotaUsage(settings.window(), quota.perSecond(), clock.getAsLong());
-    usages.put(quota.tags(), created);
+    usages.put(name, created);
     return created;
   }
 
@@ -108,9 +109,9 @@ final class RateQuota {
             });
     shown.entrySet().removeIf(one -> hideUnlessUsed(one.getKey(), one.getValue(), metrics));
     usages.forEach(
-        (tags, usage) -> {
-          if (shown.putIfAbsent(tags, usage) == null) {
-            List<MetricName> names = names(tags);
+        (name, usage) -> {
+          if (shown.putIfAbsent(name, usage) == null) {
+            List<MetricName> names = names(name);
             metrics.gauge(names.get(0), () -> usage.throttleTime(clock.getAsLong()));
             if (names.size() > 1) {
               metrics.gauge(names.get(1), () -> usage.perSecond(clock.getAsLong()));
@@ -119,21 +120,20 @@ final class RateQuota {
         });
   }
 
-  private boolean hideUnlessUsed(Map<String, String> tags, QuotaUsage usage, Metrics metrics) {
-    boolean used = usages.get(tags) == usage;
+  private boolean hideUnlessUsed(MetricName name, QuotaUsage usage, Metrics metrics) {
+    boolean used = usages.get(name) == usage;
     if (!used) {
-      names(tags).forEach(metrics::remove);
+      names(name).forEach(metrics::remove);
     }
     return !used;
   }
 
   synchronized void hide(Metrics metrics) {
-    shown.keySet().forEach(tags -> names(tags).forEach(metrics::remove));
+    shown.keySet().forEach(name -> names(name).forEach(metrics::remove));
     shown.clear();
   }
 
-  private List<MetricName> names(Map<String, String> tags) {
-    MetricName throttleTime = new MetricName("kafka.server", type.text(), tags, "throttle-time");
+  private List<MetricName> names(MetricName throttleTime) {
     return type.rateName().isEmpty()
         ? List.of(throttleTime)
         : List.of(throttleTime, throttleTime.attribute(type.rateName()));

@@ -11,6 +11,7 @@ import dev.ritsem.broker.metadata.quota.QuotaEntity;
 import dev.ritsem.broker.metrics.MetricName;
 import dev.ritsem.broker.metrics.Metrics;
 import dev.ritsem.broker.metrics.MetricsObserver;
+import dev.ritsem.testing.CollidingNames;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.protocol.ResponseEncoder;
@@ -34,7 +35,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ConnectionQuotaTest {
   private final ManualClock clock = new ManualClock(1_000_000);
@@ -42,6 +45,25 @@ class ConnectionQuotaTest {
   private final ClientQuotas quotas =
       new ClientQuotas(new QuotaSettings(11, 1), metrics, clock, null);
   private ClusterImage image = ClusterImage.EMPTY;
+
+  @Test
+  @Tag("pre-merge")
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void clientIdsWithEqualHashesAreFoundQuickly() {
+    set(new QuotaEntity(null, QuotaEntity.DEFAULT, null), "producer_byte_rate", 1_000);
+    ConnectionQuota connection = connection("ada");
+
+    for (int round = 0; round < 30; round++) {
+      for (int i = 0; i < RateQuota.USAGES_MAX; i++) {
+        String clientId = CollidingNames.of(i, 32);
+        assertThat(
+                connection.charge(
+                    ApiKeys.PRODUCE, (short) 12, clientId, 1, new ProduceResponseData()))
+            .isZero();
+      }
+      quotas.sample();
+    }
+  }
 
   @Test
   void theQuotasInUseTakeASmallPartOfTheHeap() {
@@ -341,10 +363,11 @@ class ConnectionQuotaTest {
   }
 
   private void set(String user, String key, double value) {
-    image =
-        image.apply(
-            new ClientQuotasChanged(
-                new QuotaEntity(user, null, null), Map.of(key, value), List.of()));
+    set(new QuotaEntity(user, null, null), key, value);
+  }
+
+  private void set(QuotaEntity entity, String key, double value) {
+    image = image.apply(new ClientQuotasChanged(entity, Map.of(key, value), List.of()));
     quotas.update(ClientQuotasImage.of(image));
   }
 

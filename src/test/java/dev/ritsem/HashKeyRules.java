@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /**
  * A hash table searches keys with equal hashes one by one, unless they are comparable. So a client
  * that can choose the hashes of many keys can keep a thread busy. The rule sees the types of fields
- * and methods, but not of local variables.
+ * and methods that are keyed by records; {@link HashTablesTest} finds the other tables.
  */
 class HashKeyRules {
   private static final Set<Class<?>> TABLES =
@@ -47,7 +47,7 @@ class HashKeyRules {
           Limiter.class,
           SharedBudget.class);
 
-  private static final String IN_NODES =
+  static final String IN_NODES =
       "dev.ritsem.(base|broker|node|service|wire|client.internal.diagnostics).*";
 
   /** The keys that need no order, with the reason. */
@@ -79,6 +79,7 @@ class HashKeyRules {
           "SharedQuota",
           // The table has only the defaults.
           "ConfigDescriptions$Described",
+
           // They contain a task or a future, which has the hash of its identity.
           "DigestWorkers$Compute",
           "Limiter$Waiting",
@@ -98,6 +99,11 @@ class HashKeyRules {
             .map(key -> key.getName().substring(key.getPackageName().length() + 1))
             .collect(Collectors.toCollection(TreeSet::new));
     assertThat(unordered).containsExactlyInAnyOrderElementsOf(HARMLESS);
+  }
+
+  static boolean isHarmless(String canonicalName) {
+    return canonicalName.startsWith("dev.ritsem.")
+        && HARMLESS.stream().anyMatch(key -> canonicalName.endsWith("." + key.replace('$', '.')));
   }
 
   private static Stream<JavaType> declaredTypes(JavaClass type) {

@@ -196,6 +196,27 @@ class RestConsumersTest {
     rest.delete(next(), reader);
   }
 
+  @Test
+  void aSeekFailsAsAWholeIfAPartitionHasNoLeader() throws Exception {
+    rest.cluster().createTopic("single-sought", 1, 3, Map.of());
+    write("single-sought", 0, 3);
+    String reader = create("seekers", "r", "");
+    String partitions = "{\"partitions\":[{\"topic\":\"single-sought\",\"partition\":0}%s]}";
+    post(reader + "/assignments", partitions.formatted(""));
+    assertThat(read(reader, 3)).containsExactly(0, 1, 2);
+
+    HttpResponse<String> refused =
+        post(
+            reader + "/positions/beginning",
+            partitions.formatted(",{\"topic\":\"single-sought\",\"partition\":1}"));
+
+    assertThat(refused.statusCode()).isEqualTo(503);
+    assertThat(refused.body()).contains("single-sought-1");
+    write("single-sought", 3, 4);
+    assertThat(read(reader, 1)).containsExactly(3);
+    rest.delete(next(), reader);
+  }
+
   @ParameterizedTest
   @CsvSource({"assignments, 2", "assignments, 5", "subscription, 2", "subscription, 5"})
   void aRecreatedTopicIsReadFromItsStart(String mode, int count) throws Exception {

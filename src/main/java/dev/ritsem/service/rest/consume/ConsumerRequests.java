@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -161,8 +162,20 @@ final class ConsumerRequests {
         .consumers()
         .reader()
         .offsets(partitions, timestamp)
-        .thenCompose(consumer::seek)
+        .thenCompose(found -> consumer.seek(requireAll(partitions, found)))
         .thenApply(ConsumerRequests::done);
+  }
+
+  private static Map<TopicPartition, Long> requireAll(
+      Set<TopicPartition> partitions, Map<TopicPartition, Long> offsets) {
+    for (TopicPartition partition : partitions) {
+      if (!offsets.containsKey(partition)) {
+        throw new LeaderNotAvailableException(
+            "No position was changed, because %s has no leader at the moment or does not exist. Try again"
+                .formatted(partition));
+      }
+    }
+    return offsets;
   }
 
   private CompletionStage<Reply> read(ConsumerCall call, RequestAccess user) {

@@ -190,15 +190,15 @@ public final class ControllerPort {
     }
 
     /**
-     * Remoting does not know the addresses, and keeps only the newest handshakes. So a flood gets
-     * long turns here, and leaves those of nodes time to finish.
+     * Remoting keeps only the newest handshakes, whatever their addresses. So a flood gets long
+     * turns here, and leaves those of nodes time to finish.
      */
     private Future<?> relay(InetSocketAddress target) {
       flooding.accepted(client);
       long pauseMs = flooding.contains(client) ? waitLimit.toMillis() / FLOOD_PAUSE_PART : 0;
       Promise<Void> over = loops.aside().newPromise();
       Runnable end = () -> over.setSuccess(null);
-      RemotingRelay.connect(channel, received, target, waitLimit)
+      RemotingRelay.connect(channel, client, received, target, waitLimit)
           .addListener(
               dialled -> {
                 var unused = loops.aside().schedule(end, pauseMs, TimeUnit.MILLISECONDS);

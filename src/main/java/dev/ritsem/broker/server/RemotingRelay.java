@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -33,7 +34,11 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
    * @return done when the address has accepted the connection, or has failed to
    */
   static ChannelFuture connect(
-      Channel accepted, ByteBuf received, InetSocketAddress target, Duration timeout) {
+      Channel accepted,
+      ClientNetwork client,
+      ByteBuf received,
+      InetSocketAddress target,
+      Duration timeout) {
     ChannelFuture dialling =
         new Bootstrap()
             .group(accepted.eventLoop())
@@ -47,7 +52,11 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
     return dialling.addListener(
         result -> {
           if (result.isSuccess() && accepted.isActive()) {
-            if (!FirstBytes.isTls(received)) {
+            if (FirstBytes.isTls(received)) {
+              dialled
+                  .write(RelayHeader.of(client))
+                  .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+            } else {
               accepted.pipeline().addLast(new RemotingFrames());
             }
             accepted.pipeline().addLast(new RemotingRelay(dialled)).fireChannelRead(received);

@@ -125,6 +125,20 @@ class ControllerPortTest {
     }
   }
 
+  @Test
+  void remotingLearnsTheAddressOfATlsClientWhateverItClaims() throws IOException {
+    String claim = "\026\0\0\0\17" + FirstBytes.NODE_PROTOCOL;
+    connect(1, "127.0.0.2", claim);
+
+    try (Socket relayed = remoting.accept()) {
+      ByteBuffer received =
+          ByteBuffer.wrap(relayed.getInputStream().readNBytes(RelayHeader.BYTES + claim.length()));
+
+      assertThat(RelayHeader.read(received)).contains("0".repeat(24) + "7f000002");
+      assertThat(received).isEqualTo(US_ASCII.encode(claim));
+    }
+  }
+
   private String acceptAtRemoting() throws IOException {
     Socket relayed = remoting.accept();
     sockets.add(relayed);

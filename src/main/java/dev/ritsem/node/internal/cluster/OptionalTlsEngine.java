@@ -1,9 +1,11 @@
 package dev.ritsem.node.internal.cluster;
 
+import dev.ritsem.broker.server.RelayHeader;
+import dev.ritsem.wire.transport.ServerNameCheck;
 import dev.ritsem.wire.transport.ShortRecordLimit;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -30,18 +32,34 @@ final class OptionalTlsEngine extends SSLEngine {
     PLAINTEXT
   }
 
+  /** Limits what the other side can cost. Called by the connection's actor. */
+  interface Limits {
+    Limits NONE = new Limits() {};
+
+    /** TLS has taken so many more bytes from the other side. */
+    default void received(int bytes) {}
+
+    /** Returns when this task of the handshake has run. */
+    default void run(String address, Runnable task) {
+      task.run();
+    }
+  }
+
   private final SSLEngine tls;
 
   /** Observes the failures that are thrown to Akka. */
   private final Consumer<SSLException> onFailure;
 
-  /** Gets the number of bytes that TLS has taken from the other side, each time. */
-  private final IntConsumer onReceived;
+  private final Limits limits;
+
+  /** Of a client with TLS; null until its first bytes, and empty if it was not relayed. */
+  private @Nullable String address;
 
   /** Also read by the thread that closes unfinished handshakes. */
   private volatile Mode mode;
 
   private final ShortRecordLimit shortRecords = new ShortRecordLimit();
+  private final ServerNameCheck serverName = new ServerNameCheck();
 
   /** Only a side with a certificate gets as far as sending data. */
   private boolean hasReceivedData;
@@ -50,8 +68,8 @@ final class OptionalTlsEngine extends SSLEngine {
   private boolean outboundDone;
 
   private OptionalTlsEngine(
-      SSLEngine tls, Mode mode, Consumer<SSLException> onFailure, IntConsumer onReceived) {
-    this.onReceived = onReceived;
+      SSLEngine tls, Mode mode, Consumer<SSLException> onFailure, Limits limits) {
+    this.limits = limits;
     this.tls = tls;
     this.onFailure = onFailure;
     this.mode = mode;
@@ -59,12 +77,12 @@ final class OptionalTlsEngine extends SSLEngine {
 
   /** For a connection to a node that may not have TLS yet. */
   static SSLEngine withoutTls(SSLEngine client) {
-    return new OptionalTlsEngine(client, Mode.OPENING, failure -> {}, bytes -> {});
+    return new OptionalTlsEngine(client, Mode.OPENING, failure -> {}, Limits.NONE);
   }
 
   /** For a connection to a node with TLS. Akka retries it without telling us why it failed. */
   static SSLEngine withTls(SSLEngine client, Consumer<SSLException> onFailure) {
-    return new OptionalTlsEngine(client, Mode.TLS, onFailure, bytes -> {});
+    return new OptionalTlsEngine(client, Mode.TLS, onFailure, Limits.NONE);
   }
 
   /**
@@ -72,9 +90,9 @@ final class OptionalTlsEngine extends SSLEngine {
    *
    * @param acceptsPlaintext whether its first byte decides
    */
-  static SSLEngine accepting(SSLEngine server, boolean acceptsPlaintext, IntConsumer onReceived) {
+  static SSLEngine accepting(SSLEngine server, boolean acceptsPlaintext, Limits limits) {
     return new OptionalTlsEngine(
-        server, acceptsPlaintext ? Mode.UNDECIDED : Mode.TLS, failure -> {}, onReceived);
+        server, acceptsPlaintext ? Mode.UNDECIDED : Mode.TLS, failure -> {}, limits);
   }
 
   private boolean isPlaintext() {
@@ -114,7 +132,7 @@ final class OptionalTlsEngine extends SSLEngine {
     if (!isPlaintext()) {
       try {
         SSLEngineResult result = decrypt(from, to, offset, length);
-        onReceived.accept(result.bytesConsumed());
+        limits.received(result.bytesConsumed());
         return result;
       } catch (SSLException e) {
         onFailure.accept(e);
@@ -147,7 +165,15 @@ final class OptionalTlsEngine extends SSLEngine {
     if (shortRecords.isReached()) {
       throw new SSLException(ShortRecordLimit.REASON);
     }
+    if (address == null) {
+      if (from.remaining() < RelayHeader.BYTES) {
+        return new SSLEngineResult(Status.BUFFER_UNDERFLOW, getHandshakeStatus(), 0, 0);
+      }
+      address = RelayHeader.read(from).orElse("");
+    }
+    int start = from.position();
     SSLEngineResult result = tls.unwrap(from, to, offset, length);
+    serverName.check(from.slice(start, result.bytesConsumed()));
     shortRecords.count(result.bytesConsumed());
     hasReceivedData = result.bytesProduced() > 0;
     return result;
@@ -183,7 +209,8 @@ final class OptionalTlsEngine extends SSLEngine {
 
   @Override
   public @Nullable Runnable getDelegatedTask() {
-    return isPlaintext() ? null : tls.getDelegatedTask();
+    Runnable task = isPlaintext() ? null : tls.getDelegatedTask();
+    return task == null ? null : () -> limits.run(Objects.toString(address, ""), task);
   }
 
   @Override

@@ -231,7 +231,7 @@ public final class RemotingTls implements SSLEngineProvider {
     SSLEngine engine = accepting.engine(hostname, port);
     UnfinishedHandshakes unfinished = handshakes;
     return unfinished == null
-        ? OptionalTlsEngine.accepting(engine, acceptsPlaintext, bytes -> {})
+        ? OptionalTlsEngine.accepting(engine, acceptsPlaintext, OptionalTlsEngine.Limits.NONE)
         : unfinished.begin(engine, acceptsPlaintext);
   }
 

@@ -7,6 +7,7 @@ import akka.actor.PoisonPill;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.akkainternal.RemotingInternals;
+import dev.ritsem.broker.server.HandshakeThreads;
 import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.HandshakeSize;
 import java.time.Duration;
@@ -34,12 +35,16 @@ final class UnfinishedHandshakes {
 
   private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
 
+  private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
   private final ActorSystem system;
   private final BoundedLog log;
+  private final HandshakeThreads threads;
   private final SharedBudget<String> places = new SharedBudget<>(CONNECTIONS_MAX);
 
   UnfinishedHandshakes(ActorSystem system, Clock clock) {
     this.system = system;
+    this.threads = new HandshakeThreads(THREADS, clock);
     this.log = new BoundedLog(LoggerFactory.getLogger(UnfinishedHandshakes.class), clock);
   }
 
@@ -55,10 +60,11 @@ final class UnfinishedHandshakes {
     return handshake.engine;
   }
 
-  private final class Handshake {
+  private final class Handshake implements OptionalTlsEngine.Limits {
     private final ActorRef connection = RemotingInternals.actorUnderConstruction();
     private final Deque<SharedBudget<String>.Claim> taken = new ConcurrentLinkedDeque<>();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private final HandshakeThreads.Tasks tasks = threads.new Tasks();
     private final SSLEngine engine;
     private final Cancellable limit;
 
@@ -68,7 +74,7 @@ final class UnfinishedHandshakes {
     private int placesTaken;
 
     Handshake(SSLEngine server, boolean acceptsPlaintext) {
-      this.engine = OptionalTlsEngine.accepting(server, acceptsPlaintext, this::received);
+      this.engine = OptionalTlsEngine.accepting(server, acceptsPlaintext, this);
       this.limit =
           system
               .scheduler()
@@ -76,7 +82,13 @@ final class UnfinishedHandshakes {
                   HANDSHAKE_LIMIT, () -> end("the handshake timed out"), system.dispatcher());
     }
 
-    private void received(int bytes) {
+    @Override
+    public void run(String address, Runnable task) {
+      tasks.run(address, receivedBytes, task);
+    }
+
+    @Override
+    public void received(int bytes) {
       receivedBytes += bytes;
       while (!hasEnded.get()
           && placesTaken <= HandshakeSize.unfinished(receivedBytes) / PLACE_BYTES
@@ -104,7 +116,7 @@ final class UnfinishedHandshakes {
       }
       taken.forEach(SharedBudget.Claim::release);
       limit.cancel();
-      if (isUnfinished(engine)) {
+      if (tasks.closeIf(() -> isUnfinished(engine))) {
         log.info(
             "Closing a connection to the inter-node port: no certificate received, and " + reason);
         connection.tell(PoisonPill.getInstance(), ActorRef.noSender());

@@ -3,10 +3,12 @@ package dev.ritsem.node.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.wire.transport.TlsHellos;
 import dev.ritsem.wire.transport.TlsRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -26,7 +28,8 @@ class OptionalTlsEngineTest {
   void aNodeWithoutTlsIsUnderstood() throws Exception {
     SSLEngine client = OptionalTlsEngine.withoutTls(tls(true));
     SSLEngine server =
-        OptionalTlsEngine.accepting(tls(false), /* acceptsPlaintext= */ true, bytes -> {});
+        OptionalTlsEngine.accepting(
+            tls(false), /* acceptsPlaintext= */ true, OptionalTlsEngine.Limits.NONE);
     client.beginHandshake();
     server.beginHandshake();
 
@@ -49,7 +52,8 @@ class OptionalTlsEngineTest {
   void aNodeWithTlsGetsAHandshake() throws Exception {
     SSLEngine client = tls(true);
     SSLEngine server =
-        OptionalTlsEngine.accepting(tls(false), /* acceptsPlaintext= */ true, bytes -> {});
+        OptionalTlsEngine.accepting(
+            tls(false), /* acceptsPlaintext= */ true, OptionalTlsEngine.Limits.NONE);
     client.beginHandshake();
     server.beginHandshake();
     client.wrap(text(""), sent);
@@ -64,7 +68,8 @@ class OptionalTlsEngineTest {
   @Test
   void aHelloInTinyRecordsIsRefused() throws Exception {
     SSLEngine server =
-        OptionalTlsEngine.accepting(tls(false), /* acceptsPlaintext= */ false, bytes -> {});
+        OptionalTlsEngine.accepting(
+            tls(false), /* acceptsPlaintext= */ false, OptionalTlsEngine.Limits.NONE);
     server.beginHandshake();
     tls(true).wrap(text(""), sent);
     ByteBuffer records =
@@ -76,6 +81,32 @@ class OptionalTlsEngineTest {
     assertThatThrownBy(() -> server.unwrap(records, received))
         .isInstanceOf(SSLException.class)
         .hasMessageContaining("short TLS records");
+  }
+
+  @Test
+  void anImpossibleServerNameIsRefusedBeforeTheJdkReadsIt() throws Exception {
+    for (String name : List.of(TlsHellos.SLOW_NAME, "a".repeat(256), "\u00e4.example")) {
+      assertThatThrownBy(() -> receiveHelloFor(name))
+          .isInstanceOf(SSLException.class)
+          .hasMessageContaining("server name");
+    }
+
+    assertThat(receiveHelloFor("a".repeat(255))).isEqualTo(HandshakeStatus.NEED_TASK);
+  }
+
+  private HandshakeStatus receiveHelloFor(String name) throws Exception {
+    SSLEngine server =
+        OptionalTlsEngine.accepting(
+            tls(false), /* acceptsPlaintext= */ false, OptionalTlsEngine.Limits.NONE);
+    server.beginHandshake();
+    tls(true).wrap(text(""), sent.clear());
+    ByteBuffer records =
+        ByteBuffer.wrap(
+            TlsHellos.withServerName(Arrays.copyOf(sent.array(), sent.position()), name));
+    while (records.hasRemaining()) {
+      server.unwrap(records, received);
+    }
+    return server.getHandshakeStatus();
   }
 
   private static SSLEngine tls(boolean client) throws Exception {

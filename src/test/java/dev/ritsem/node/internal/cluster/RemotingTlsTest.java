@@ -24,6 +24,7 @@ import dev.ritsem.node.internal.akka.NodeActorSystem;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.wire.transport.EventLoops;
+import dev.ritsem.wire.transport.TlsHellos;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.InetAddress;
@@ -145,6 +146,41 @@ class RemotingTlsTest {
       }
       node.terminate();
       node.getWhenTerminated().toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      loops.close(LIMIT).toCompletableFuture().get();
+    }
+  }
+
+  @Test
+  void slowHellosAreNotReadOnTheThreadsOfRemoting() throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "ip:127.0.0.1");
+    int port = FreePorts.next();
+    EventLoops loops = EventLoops.ofClients(1);
+    ActorSystem<Void> first = start(1, port, port, certificate, loops);
+    ActorSystem<Void> second = start(2, FreePorts.next(), port, certificate, loops);
+    List<SocketChannel> clients = new ArrayList<>();
+    try {
+      byte[] slow = TlsHellos.withAuthority(certificate.hello(1), TlsHellos.SLOW_NAME);
+      for (int i = 0; i < UnfinishedHandshakes.CONNECTIONS_MAX / 4; i++) {
+        clients.add(
+            SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+        clients.get(i).write(ByteBuffer.wrap(slow));
+      }
+
+      List<String> threads = new ArrayList<>();
+      await("a hello is being read", () -> threads.addAll(TlsHellos.threadsInTasks()));
+      assertThat(threads).allMatch(name -> name.startsWith("ritsem-node-handshake"));
+      ActorSelection other =
+          second.classicSystem().actorSelection("akka://ritsem@127.0.0.1:" + port + "/system");
+      assertThat(Patterns.ask(other, new Identify("it"), LIMIT).toCompletableFuture().get())
+          .isInstanceOf(ActorIdentity.class);
+    } finally {
+      for (SocketChannel client : clients) {
+        client.close();
+      }
+      for (ActorSystem<Void> system : List.of(second, first)) {
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      }
       loops.close(LIMIT).toCompletableFuture().get();
     }
   }

@@ -8,6 +8,7 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.broker.server.HandshakeTurns;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.SocketTurns;
 import dev.ritsem.wire.transport.BindFaults;
@@ -68,6 +69,9 @@ public final class HttpServer {
   /** Threads that check the logins that were right before. */
   private static final int RECHECKS = 2;
 
+  /** Threads for TLS handshakes. Large ones get only one of them. */
+  private static final int HANDSHAKES = 2;
+
   /** Requests that are being answered, even if their clients have left. */
   private static final int PENDING_MAX = 1_024;
 
@@ -109,6 +113,11 @@ public final class HttpServer {
   private volatile String place = "none: the HTTP server has not started";
 
   private final OpenConnections connections = new OpenConnections();
+
+  private final HandshakeTurns handshakes =
+      new HandshakeTurns(
+          new FairExecutor(IdleThreads.of("ritsem-http-handshake", HANDSHAKES), HANDSHAKES),
+          HANDSHAKES);
 
   /** With Netty's 16 per round, a flood would fill the kernel's queue, which has no fair shares. */
   private final MaxMessagesRecvByteBufAllocator accepts =
@@ -290,7 +299,8 @@ public final class HttpServer {
     SocketTurns turns =
         new SocketTurns(rounds, () -> Optional.of(OpenConnections.ownerOf(channel)));
     if (login.encrypts()) {
-      pipeline.addLast(turns, new TlsOrRedirect(login, connections, served.bodies(), faults));
+      pipeline.addLast(
+          turns, new TlsOrRedirect(login, connections, served.bodies(), handshakes, faults));
     } else {
       // The first read shows the credentials, and the request itself can still wait.
       pipeline.addLast(turns.withFreeFirstRead());

@@ -1,6 +1,8 @@
 package dev.ritsem.broker.http;
 
 import dev.ritsem.base.limit.SharedBudget;
+import dev.ritsem.broker.server.HandshakeTasks;
+import dev.ritsem.broker.server.HandshakeTurns;
 import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.CompactingSslHandler;
 import dev.ritsem.wire.transport.FrameConnection;
@@ -34,10 +36,16 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
   private final HttpLogin login;
   private final OpenConnections connections;
   private final SharedBudget<String> memory;
+  private final HandshakeTurns handshakes;
   private final BoundedLog log;
 
   TlsOrRedirect(
-      HttpLogin login, OpenConnections connections, SharedBudget<String> memory, BoundedLog log) {
+      HttpLogin login,
+      OpenConnections connections,
+      SharedBudget<String> memory,
+      HandshakeTurns handshakes,
+      BoundedLog log) {
+    this.handshakes = handshakes;
     this.memory = memory;
     this.login = login;
     this.connections = connections;
@@ -53,19 +61,33 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
       Consumer<String> faults =
           reason ->
               log.info("Closing the connection from %s on HTTPS: %s".formatted(client, reason));
+      SSLEngine engine = login.newEngine(client);
+      HandshakeTasks tasks = new HandshakeTasks(channel, client.getAddress(), handshakes);
       CompactingSslHandler tls =
-          new CompactingSslHandler(login.newEngine(client), ImmediateExecutor.INSTANCE, held);
+          new CompactingSslHandler(
+              engine, hasSlowTasks(engine) ? tasks : ImmediateExecutor.INSTANCE, held);
       // A first request may bring a body of any shape before its password is checked.
       tls.limitShortRecords(() -> !tls.handshakeFuture().isDone(), faults);
       tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
+      tls.handshakeFuture().addListener(done -> channel.config().setAutoRead(true));
       context
           .pipeline()
           .addAfter(context.name(), "tls", tls)
+          .addBefore("tls", null, tasks)
           .addBefore("tls", null, new FirstAnswer());
-      HandshakeCharge.addBefore(tls, context.pipeline(), () -> false, held);
+      tasks.readFrom(context.pipeline().context(tls));
+      tasks.afterEach(
+          HandshakeCharge.addBefore(tls, context.pipeline(), tasks::areUnfinished, held)::update);
       KeyUpdateLimit.addAround(tls, context.pipeline(), faults);
     }
     context.pipeline().remove(this);
+  }
+
+  /** Whether the JDK reads names that the client has chosen, in a hello or in certificates. */
+  private static boolean hasSlowTasks(SSLEngine engine) {
+    return !(engine instanceof OpenSslEngine)
+        || engine.getWantClientAuth()
+        || engine.getNeedClientAuth();
   }
 
   /** Sees the answer to the hello. A flood of connections should not undo that work. */

@@ -2,9 +2,11 @@ package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.wire.transport.ClientNetwork;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundInvoker;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -16,25 +18,28 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Addresses take turns, because a client can send certificates that are slow to check.
  */
-final class HandshakeTasks extends ChannelOutboundHandlerAdapter implements Executor {
+public final class HandshakeTasks extends ChannelDuplexHandler implements Executor {
   private final Channel channel;
   private final ClientNetwork client;
-  private final FairExecutor blocking;
+  private final HandshakeTurns blocking;
+  private ChannelOutboundInvoker reader;
+  private long receivedBytes;
   private int unfinished;
   private Runnable afterEach = () -> {};
 
   /** Of the latest task. Those before it have begun. */
   private FairExecutor.@Nullable Place place;
 
-  HandshakeTasks(Channel channel, InetAddress client, FairExecutor blocking) {
+  public HandshakeTasks(Channel channel, InetAddress client, HandshakeTurns blocking) {
     this.client = ClientNetwork.of(client);
     this.channel = channel;
+    this.reader = channel;
     this.blocking = blocking;
   }
 
   @Override
   public void execute(Runnable task) {
-    place = blocking.place(client);
+    place = blocking.place(client, receivedBytes);
     place.execute(
         () -> {
           try {
@@ -44,23 +49,35 @@ final class HandshakeTasks extends ChannelOutboundHandlerAdapter implements Exec
           }
         });
     unfinished++;
-    // The connection turns it on again at the end of a read.
+    // The connection turns it on again, at the latest after the handshake.
     channel.config().setAutoRead(false);
   }
 
   /** Sets what runs on the event loop after each task. */
-  void afterEach(Runnable listener) {
+  public void afterEach(Runnable listener) {
     afterEach = listener;
   }
 
-  boolean areUnfinished() {
+  /** Whether a task waits or runs. */
+  public boolean areUnfinished() {
     return unfinished > 0;
+  }
+
+  /** Hides the read after each task from later handlers, which would take it as a demand. */
+  public void readFrom(ChannelHandlerContext tls) {
+    reader = tls;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    receivedBytes += ((ByteBuf) bytes).readableBytes();
+    context.fireChannelRead(bytes);
   }
 
   private void finished() {
     unfinished--;
     afterEach.run();
-    channel.read();
+    reader.read();
   }
 
   @Override

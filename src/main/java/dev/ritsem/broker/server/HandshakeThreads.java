@@ -18,19 +18,14 @@ import org.jspecify.annotations.Nullable;
  * number of connections.
  */
 public final class HandshakeThreads {
-  /** The slowest tasks take time quadratic in their input. Nodes rarely send more than this. */
-  static final int ORDINARY_BYTES_MAX = 8_192;
-
-  private final FairExecutor ordinary;
-
-  /** Together they have the turns of one address, however many addresses they come from. */
-  private final FairExecutor large;
+  private final HandshakeTurns turns;
 
   public HandshakeThreads(int threads, Clock clock) {
-    this.ordinary =
-        FairExecutor.leastUsedFirst(
-            IdleThreads.of("ritsem-node-handshake", threads), threads, clock::threadCpuNanos);
-    this.large = FairExecutor.leastUsedFirst(ordinary.of(new Object()), 1, clock::threadCpuNanos);
+    this.turns =
+        new HandshakeTurns(
+            FairExecutor.leastUsedFirst(
+                IdleThreads.of("ritsem-node-handshake", threads), threads, clock::threadCpuNanos),
+            threads);
   }
 
   /** The tasks of one connection, which has one at a time. */
@@ -46,8 +41,7 @@ public final class HandshakeThreads {
      * @throws CancellationException if the connection is closed before the task begins
      */
     public void run(String address, long receivedBytes, Runnable task) {
-      FairExecutor.Place place =
-          (receivedBytes > ORDINARY_BYTES_MAX ? large : ordinary).place(address);
+      FairExecutor.Place place = turns.place(address, receivedBytes);
       try {
         submit(place, task).join();
       } finally {

@@ -40,7 +40,7 @@ final class SecuredListeners implements AutoCloseable {
   private final Map<String, ListenerSecurity> byName = new HashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final @Nullable ScheduledExecutorService threads;
-  private final @Nullable FairExecutor handshakes;
+  private final @Nullable HandshakeTurns handshakes;
 
   /**
    * Loads the keys of all listeners.
@@ -63,7 +63,8 @@ final class SecuredListeners implements AutoCloseable {
       }
     }
     threads = byName.isEmpty() ? null : threads(clock);
-    handshakes = threads == null ? null : new FairExecutor(threads, THREADS);
+    handshakes =
+        threads == null ? null : new HandshakeTurns(new FairExecutor(threads, THREADS), THREADS);
   }
 
   private ScheduledExecutorService threads(Clock clock) {

@@ -1,6 +1,5 @@
 package dev.ritsem.broker.server;
 
-import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.broker.security.ListenerSecurity;
 import dev.ritsem.wire.transport.CompactingSslHandler;
 import dev.ritsem.wire.transport.HandshakeCharge;
@@ -30,7 +29,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
 
   private final Listener listener;
   private final ListenerSecurity security;
-  private final FairExecutor blocking;
+  private final HandshakeTurns blocking;
   private final SocketConnection connection;
 
   private boolean begun;
@@ -43,7 +42,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
   TlsNegotiation(
       Listener listener,
       ListenerSecurity security,
-      FairExecutor blocking,
+      HandshakeTurns blocking,
       SocketConnection connection) {
     this.listener = listener;
     this.security = security;

@@ -2,9 +2,11 @@ package dev.ritsem.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.security.TestCertificate;
+import dev.ritsem.broker.server.HandshakeTurns;
 import dev.ritsem.broker.server.LongRounds;
 import dev.ritsem.broker.server.SocketTurns;
 import dev.ritsem.node.internal.NodeSettings;
@@ -28,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +48,7 @@ class TlsOrRedirectTest {
   private final LongRounds rounds = new LongRounds(clock);
   private final SharedBudget<String> memory = new SharedBudget<>(1 << 20);
   private final OpenConnections connections = new OpenConnections();
+  private Executor threads = Runnable::run;
 
   @Test
   void anAnsweredHelloSurvivesAFloodFromItsAddress(@TempDir Path directory) throws Exception {
@@ -63,6 +67,26 @@ class TlsOrRedirectTest {
     assertThat(server.isOpen()).isTrue();
     client.finishAndReleaseAll();
     server.finishAndReleaseAll();
+  }
+
+  @Test
+  void theJdkDoesNotReadAHelloOnTheEventLoop(@TempDir Path directory) throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:localhost");
+    EmbeddedChannel server = accepted(certificate);
+    Queue<Runnable> waiting = new ArrayDeque<>();
+    threads = waiting::add;
+
+    server.writeInbound(Unpooled.wrappedBuffer(certificate.hello(1)));
+    assertThat(isAnswered(server)).isFalse();
+
+    waiting.remove().run();
+    server.runPendingTasks();
+    assertThat(isAnswered(server)).isTrue();
+    server.finishAndReleaseAll();
+  }
+
+  private static boolean isAnswered(EmbeddedChannel server) {
+    return server.outboundMessages().stream().anyMatch(bytes -> ((ByteBuf) bytes).isReadable());
   }
 
   @Test
@@ -287,7 +311,12 @@ class TlsOrRedirectTest {
     BoundedLog log = new BoundedLog(new SubstituteLogger("http", logged, false), clock);
     return new EmbeddedChannel(
         new SocketTurns(rounds, () -> Optional.of(LongRounds.BEFORE_LOGIN)),
-        new TlsOrRedirect(login, connections, memory, log)) {
+        new TlsOrRedirect(
+            login,
+            connections,
+            memory,
+            new HandshakeTurns(new FairExecutor(task -> threads.execute(task), 1), 1),
+            log)) {
       @Override
       protected SocketAddress remoteAddress0() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
@@ -302,6 +331,7 @@ class TlsOrRedirectTest {
   private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
     while (!from.outboundMessages().isEmpty()) {
       to.pipeline().fireChannelRead(from.readOutbound()).fireChannelReadComplete();
+      to.runPendingTasks();
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.concurrent.FairExecutor;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -34,7 +35,7 @@ class HandshakeTasksTest {
 
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final Queue<Runnable> handedOn = new ArrayDeque<>();
-  private final FairExecutor threads = new FairExecutor(handedOn::add, 1);
+  private final HandshakeTurns threads = new HandshakeTurns(new FairExecutor(handedOn::add, 1), 1);
   private final List<String> served = new ArrayList<>();
 
   @AfterEach
@@ -54,7 +55,9 @@ class HandshakeTasksTest {
       Channel accepted = new NioSocketChannel(server.accept());
       HandshakeTasks tasks =
           new HandshakeTasks(
-              accepted, InetAddress.getLoopbackAddress(), new FairExecutor(waiting::complete, 1));
+              accepted,
+              InetAddress.getLoopbackAddress(),
+              new HandshakeTurns(new FairExecutor(waiting::complete, 1), 1));
       SslHandler tls = new SslHandler(engine(false), tasks);
       tls.setHandshakeTimeoutMillis(0);
       accepted.pipeline().addFirst(tasks, tls);
@@ -77,6 +80,18 @@ class HandshakeTasksTest {
   }
 
   @Test
+  void largeHandshakesOfManyAddressesShareTheirTurns() throws Exception {
+    for (int i = 10; i < 30; i++) {
+      var unused = handshakeFrom("192.0.2." + i, 30_000);
+    }
+    var unused = handshakeFrom("192.0.2.2");
+
+    runAll();
+
+    assertThat(served).hasSize(21).startsWith("192.0.2.10", "192.0.2.2");
+  }
+
+  @Test
   void theTaskOfAClosedConnectionIsDropped() throws Exception {
     handshakeFrom("192.0.2.1").close().sync();
     var unused = handshakeFrom("192.0.2.2");
@@ -87,9 +102,14 @@ class HandshakeTasksTest {
   }
 
   private Channel handshakeFrom(String address) throws IOException {
-    Channel channel = new EmbeddedChannel();
+    return handshakeFrom(address, 500);
+  }
+
+  private Channel handshakeFrom(String address, int bytes) throws IOException {
+    EmbeddedChannel channel = new EmbeddedChannel();
     HandshakeTasks tasks = new HandshakeTasks(channel, InetAddress.getByName(address), threads);
     channel.pipeline().addFirst(tasks);
+    channel.writeInbound(Unpooled.wrappedBuffer(new byte[bytes]));
     tasks.execute(() -> served.add(address));
     return channel;
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class HandshakeThreadsTest {
   private static final int SMALL = 500;
-  private static final int LARGE = HandshakeThreads.ORDINARY_BYTES_MAX + 1;
+  private static final int LARGE = HandshakeTurns.ORDINARY_BYTES_MAX + 1;
 
   private final ManualClock clock = new ManualClock(0);
   private final HandshakeThreads threads = new HandshakeThreads(1, clock);

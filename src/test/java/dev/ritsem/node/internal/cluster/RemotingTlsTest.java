@@ -42,6 +42,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Actor systems that are connected by TLS. */
 @Tag("pre-merge")
@@ -150,9 +152,13 @@ class RemotingTlsTest {
     }
   }
 
-  @Test
-  void slowHellosAreNotReadOnTheThreadsOfRemoting() throws Exception {
-    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "ip:127.0.0.1");
+  /** With many names in its certificate, the node has a large handshake itself. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1_000})
+  void slowHellosAreNotReadOnTheThreadsOfRemoting(int names) throws Exception {
+    TestCertificate certificate =
+        TestCertificate.make(
+            directory, "CN=node", "dns:node.example,".repeat(names) + "ip:127.0.0.1");
     int port = FreePorts.next();
     EventLoops loops = EventLoops.ofClients(1);
     ActorSystem<Void> first = start(1, port, port, certificate, loops);

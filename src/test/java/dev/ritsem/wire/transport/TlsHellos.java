@@ -1,7 +1,5 @@
 package dev.ritsem.wire.transport;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -12,19 +10,11 @@ public final class TlsHellos {
   /** Unicode normalization sorts these marks in quadratic time. */
   public static final String SLOW_NAME = "a" + "\u0344".repeat(7_500) + "\u0316".repeat(7_500);
 
-  private static final int SERVER_NAME = 0;
   private static final int CERTIFICATE_AUTHORITIES = 47;
   private static final int RECORD_HEADER_BYTES = 5;
   private static final int SESSION_ID_AT = 43;
 
   private TlsHellos() {}
-
-  /** The hello must not have one yet. */
-  public static byte[] withServerName(byte[] hello, String name) {
-    byte[] text = vector(name.getBytes(UTF_8));
-    return with(
-        hello, SERVER_NAME, ByteBuffer.allocate(1 + text.length).put((byte) 0).put(text).array());
-  }
 
   /** Asks for a certificate from an authority with this common name. */
   public static byte[] withAuthority(byte[] hello, String name) {

@@ -1,7 +1,6 @@
 package dev.ritsem.node.internal.cluster;
 
 import dev.ritsem.broker.server.RelayHeader;
-import dev.ritsem.wire.transport.ServerNameCheck;
 import dev.ritsem.wire.transport.ShortRecordLimit;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -59,7 +58,6 @@ final class OptionalTlsEngine extends SSLEngine {
   private volatile Mode mode;
 
   private final ShortRecordLimit shortRecords = new ShortRecordLimit();
-  private final ServerNameCheck serverName = new ServerNameCheck();
 
   /** Only a side with a certificate gets as far as sending data. */
   private boolean hasReceivedData;
@@ -171,9 +169,7 @@ final class OptionalTlsEngine extends SSLEngine {
       }
       address = RelayHeader.read(from).orElse("");
     }
-    int start = from.position();
     SSLEngineResult result = tls.unwrap(from, to, offset, length);
-    serverName.check(from.slice(start, result.bytesConsumed()));
     shortRecords.count(result.bytesConsumed());
     hasReceivedData = result.bytesProduced() > 0;
     return result;

@@ -3,12 +3,10 @@ package dev.ritsem.node.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.wire.transport.TlsHellos;
 import dev.ritsem.wire.transport.TlsRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -81,32 +79,6 @@ class OptionalTlsEngineTest {
     assertThatThrownBy(() -> server.unwrap(records, received))
         .isInstanceOf(SSLException.class)
         .hasMessageContaining("short TLS records");
-  }
-
-  @Test
-  void anImpossibleServerNameIsRefusedBeforeTheJdkReadsIt() throws Exception {
-    for (String name : List.of(TlsHellos.SLOW_NAME, "a".repeat(256), "\u00e4.example")) {
-      assertThatThrownBy(() -> receiveHelloFor(name))
-          .isInstanceOf(SSLException.class)
-          .hasMessageContaining("server name");
-    }
-
-    assertThat(receiveHelloFor("a".repeat(255))).isEqualTo(HandshakeStatus.NEED_TASK);
-  }
-
-  private HandshakeStatus receiveHelloFor(String name) throws Exception {
-    SSLEngine server =
-        OptionalTlsEngine.accepting(
-            tls(false), /* acceptsPlaintext= */ false, OptionalTlsEngine.Limits.NONE);
-    server.beginHandshake();
-    tls(true).wrap(text(""), sent.clear());
-    ByteBuffer records =
-        ByteBuffer.wrap(
-            TlsHellos.withServerName(Arrays.copyOf(sent.array(), sent.position()), name));
-    while (records.hasRemaining()) {
-      server.unwrap(records, received);
-    }
-    return server.getHandshakeStatus();
   }
 
   private static SSLEngine tls(boolean client) throws Exception {

@@ -60,8 +60,13 @@ public final class ClientNames {
     return message.substring(0, MESSAGE_CHARACTERS_MAX - (splitsPair ? 1 : 0)) + "…";
   }
 
+  /** Whether a name is short enough to be kept as it is. */
+  public static boolean isKept(String name) {
+    return name.length() <= KEPT_CHARACTERS_MAX;
+  }
+
   /** The beginning of a name that is too long; others are kept as they are. */
   public static String kept(String name) {
-    return name.length() <= KEPT_CHARACTERS_MAX ? name : name.substring(0, KEPT_CHARACTERS_MAX);
+    return isKept(name) ? name : name.substring(0, KEPT_CHARACTERS_MAX);
   }
 }

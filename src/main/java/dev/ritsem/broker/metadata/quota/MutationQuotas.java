@@ -3,6 +3,7 @@ package dev.ritsem.broker.metadata.quota;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -18,8 +19,12 @@ import org.jspecify.annotations.Nullable;
  * not stored: they are full when another node becomes the controller. Used by the controller only.
  */
 public final class MutationQuotas {
+  /** A bucket with the longest names. */
+  private static final long BUCKET_BYTES = 4_000;
+
   /** Buckets at a time, since clients may choose any id; beyond it the oldest is full again. */
-  static final int BUCKETS_MAX = 10_000;
+  static final int BUCKETS_MAX =
+      (int) Math.min(10_000, OperationLimit.METRICS_OF_CLIENTS.bytes() / BUCKET_BYTES);
 
   private final Clock clock;
 

@@ -190,12 +190,8 @@ public final class AclAuthorizer implements Authorizer {
 
   /** The cache is not charged to anyone, so it keeps no long names. */
   private static boolean mayKeep(AccessQuestion question) {
-    return isShort(question.principal().getName())
-        && isShort(Objects.requireNonNullElse(question.name(), ""));
-  }
-
-  private static boolean isShort(String name) {
-    return ClientNames.kept(name).length() == name.length();
+    return ClientNames.isKept(question.principal().getName())
+        && ClientNames.isKept(Objects.requireNonNullElse(question.name(), ""));
   }
 
   private static int place(Object key) {

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server.quota;
 
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.metadata.quota.QuotaLimits;
 import dev.ritsem.broker.metadata.quota.SharedQuota;
 import java.util.Map;
@@ -44,8 +45,13 @@ interface ClientLimits {
       return quota == null
           ? null
           : new Limit(
-              Map.of("user", Sanitizer.sanitize(quota.user()), "client-id", quota.clientId()),
-              quota.limit());
+              Map.of("user", tag(quota.user()), "client-id", quota.clientId()), quota.limit());
+    }
+
+    /** Kafka's encoding can take nine characters for one, so a long result is shortened. */
+    private static String tag(String user) {
+      String encoded = Sanitizer.sanitize(user);
+      return ClientNames.isKept(encoded) ? encoded : ClientNames.account(encoded);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server.quota;
 
 import dev.ritsem.base.limit.ClientNames;
+import java.lang.ref.WeakReference;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -42,9 +43,10 @@ public final class ConnectionQuota {
   /**
    * What {@link RateQuota#find} returned for the connection's last client id.
    *
-   * @param limits in which it was found
+   * @param limits in which it was found; an idle connection must not keep replaced ones in memory
    */
-  private record Applied(ClientLimits limits, String clientId, @Nullable QuotaUsage usage) {}
+  private record Applied(
+      WeakReference<ClientLimits> limits, String clientId, @Nullable QuotaUsage usage) {}
 
   public ConnectionQuota(ClientQuotas quotas, KafkaPrincipal client) {
     this(quotas, client, () -> false);
@@ -234,7 +236,7 @@ public final class ConnectionQuota {
     String clientId = nullableId == null ? "" : nullableId;
     Applied last = applied.get(type);
     if (last != null
-        && last.limits() == limits
+        && last.limits().refersTo(limits)
         && last.clientId().equals(clientId)
         && (last.usage() == null || !last.usage().isDropped())) {
       return last.usage();
@@ -243,8 +245,8 @@ public final class ConnectionQuota {
         CLIENT_ID_OF_BROKERS.matcher(clientId).matches() && mayActAsBroker.getAsBoolean();
     QuotaUsage found = isBroker ? null : quota.find(client, clientId);
     // A long id would outlive the charge of its request.
-    if (ClientNames.kept(clientId).equals(clientId)) {
-      applied.put(type, new Applied(limits, clientId, found));
+    if (ClientNames.isKept(clientId)) {
+      applied.put(type, new Applied(new WeakReference<>(limits), clientId, found));
     }
     return found;
   }

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -109,6 +110,35 @@ class ConnectionQuotaTest {
     ClientLimits.Limit found = limits.find(KafkaPrincipal.ANONYMOUS, "x".repeat(32_000));
 
     assertThat(Objects.requireNonNull(found).tags().get("client-id")).hasSize(255);
+  }
+
+  @Test
+  void anIdleConnectionDoesNotKeepReplacedQuotas() {
+    set("alice", "producer_byte_rate", 1_000);
+    ConnectionQuota alice = connection("alice");
+    produce(alice, 1);
+    WeakReference<ClientLimits> old = new WeakReference<>(quotas.of(QuotaType.PRODUCE).limits());
+
+    set("bob", "producer_byte_rate", 1_000);
+    System.gc();
+
+    assertThat(old.refersTo(null)).isTrue();
+    assertThat(produce(alice, 9_999))
+        .as("it has counted")
+        .isEqualTo(produce(connection("bob"), 10_000));
+  }
+
+  @Test
+  void longUserNamesHaveShortTagsThatDiffer() {
+    set(QuotaEntity.DEFAULT, "producer_byte_rate", 1_000);
+    ClientLimits limits = quotas.of(QuotaType.PRODUCE).limits();
+
+    assertThat(
+            Stream.of("a", "b")
+                .map(last -> new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "€".repeat(200) + last))
+                .map(user -> Objects.requireNonNull(limits.find(user, "app")).tags().get("user")))
+        .doesNotHaveDuplicates()
+        .allMatch(tag -> tag.length() <= 255);
   }
 
   @Test

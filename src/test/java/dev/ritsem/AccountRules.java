@@ -41,6 +41,8 @@ class AccountRules {
           "StoredScramCredentials",
           "ClientLimits",
           "RequestContext",
+          // It limits the length of the name.
+          "ListenerSecurity",
           // People read the name.
           "AuditLog",
           "ConnectionUsage",

@@ -7,6 +7,12 @@ import java.util.stream.Collectors;
 
 /** Names that clients choose for themselves, as far as a node keeps or quotes them. */
 public final class ClientNames {
+  /**
+   * The longest name of a user who can log in. Connections, caches and waiting requests have copies
+   * of it, for which their fixed charges leave room.
+   */
+  public static final int USER_CHARACTERS_MAX = 1_000;
+
   /** Kafka's protocol allows 32,767 bytes, which would be much for each connection or quota. */
   private static final int KEPT_CHARACTERS_MAX = 255;
 

@@ -2,6 +2,7 @@ package dev.ritsem.broker.security;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.config.SettingsException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.time.Clock;
 import java.io.Closeable;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import javax.net.ssl.SSLSession;
 import javax.security.auth.kerberos.KerberosPrincipal;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.network.ChannelBuilders;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.AuthenticationContext;
@@ -204,10 +206,22 @@ public final class ListenerSecurity implements AutoCloseable {
     KafkaPrincipalBuilder builder =
         ChannelBuilders.createPrincipalBuilder(configs, kerberosNames, principalNames);
     try {
-      return Objects.requireNonNull(builder.build(context), "the principal builder returned null");
+      return checkLength(
+          Objects.requireNonNull(builder.build(context), "the principal builder returned null"));
     } finally {
       close(builder);
     }
+  }
+
+  private static KafkaPrincipal checkLength(KafkaPrincipal principal) {
+    int length = principal.getName().length();
+    if (length > ClientNames.USER_CHARACTERS_MAX) {
+      throw new SaslAuthenticationException(
+          ("Authentication failed: the principal's name has %s characters; the maximum is %s."
+                  + " Use a shorter name, or map it to one")
+              .formatted(length, ClientNames.USER_CHARACTERS_MAX));
+    }
+    return principal;
   }
 
   private static void close(KafkaPrincipalBuilder builder) {

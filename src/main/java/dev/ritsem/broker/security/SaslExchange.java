@@ -268,6 +268,9 @@ public final class SaslExchange {
     }
     begun = true;
     if (proved == null) {
+      // SCRAM keeps its own first message too, with the salt.
+      byte[] answer = response.authBytes();
+      largestMessageBytes = Math.max(largestMessageBytes, answer == null ? 0 : answer.length);
       return response;
     }
     server = null;

@@ -22,6 +22,7 @@ import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.scram.ScramCredential;
 import org.junit.jupiter.api.Test;
 
 class SaslExchangeTest {
@@ -189,6 +190,37 @@ class SaslExchangeTest {
 
     assertThat(exchange.check(message("ann", "secret")).run().principal())
         .isEqualTo(new KafkaPrincipal("User", session.getCipherSuite()));
+  }
+
+  @Test
+  void aUserWithAnOverlongNameIsToldTheLimit() {
+    String name = "a".repeat(1_001);
+    SaslExchange exchange =
+        security("PLAIN", USERS.replace("alice", name), 0)
+            .newExchange(InetAddress.getLoopbackAddress(), clock);
+    exchange.handshake("PLAIN", false);
+
+    assertThat(login(exchange, name, "secret").errorMessage()).contains("1001", "1000");
+    assertThat(exchange.isAuthenticated()).isFalse();
+  }
+
+  /** Credentials from a Kafka cluster can have a salt of any size. */
+  @Test
+  void theSaltOfAnUnfinishedExchangeIsCharged() {
+    ScramCredential salted =
+        new ScramCredential(new byte[100_000], new byte[32], new byte[32], 4_096);
+    SaslExchange exchange =
+        new ListenerSecurity(
+                NodeSettings.of(Map.of("sasl.enabled.mechanisms", "SCRAM-SHA-256")),
+                "INSIDE",
+                SecurityProtocol.SASL_PLAINTEXT,
+                (user, scram) -> salted)
+            .newExchange(InetAddress.getLoopbackAddress(), clock);
+    exchange.handshake("SCRAM-SHA-256", false);
+
+    exchange.authenticate("n,,n=ann,r=abc".getBytes(StandardCharsets.UTF_8));
+
+    assertThat(exchange.heldBytes()).isGreaterThan(2 * 100_000);
   }
 
   private SaslExchange exchange(long sessionMs) {

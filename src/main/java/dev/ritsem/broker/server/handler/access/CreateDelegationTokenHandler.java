@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.IdSource;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.token.DelegationTokenRequest.CreateDelegationToken;
@@ -130,6 +131,9 @@ public final class CreateDelegationTokenHandler
     if (request.renewers().stream()
         .anyMatch(renewer -> !renewer.principalType().equals(KafkaPrincipal.USER_TYPE))) {
       return ErrorCode.INVALID_PRINCIPAL_TYPE;
+    }
+    if (owner.getName().length() > ClientNames.USER_CHARACTERS_MAX) {
+      return ErrorCode.POLICY_VIOLATION;
     }
     return passwords == null ? ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED : ErrorCode.NONE;
   }

@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.access;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.metadata.access.ScramRecord;
 import java.security.InvalidKeyException;
 import java.security.NoSuchAlgorithmException;
@@ -11,6 +12,9 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /** What a node keeps of a password that a client has hashed with salt (RFC 5802). */
 public final class ScramKeys {
+  /** Each login copies the salt, and sends it to a client that has proved nothing yet. */
+  private static final int SALT_BYTES_MAX = 1_024;
+
   private ScramKeys() {}
 
   /**
@@ -36,7 +40,8 @@ public final class ScramKeys {
   /**
    * The keys.
    *
-   * @throws WireException if it was hashed too few or too many times
+   * @throws WireException if it was hashed too few or too many times, or the name or salt is too
+   *     long
    */
   public static ScramRecord derive(
       String user, String mechanism, byte[] salt, byte[] saltedPassword, int iterations) {
@@ -46,6 +51,17 @@ public final class ScramKeys {
     }
     if (iterations > known.maxIterations()) {
       throw new WireException(ErrorCode.UNACCEPTABLE_CREDENTIAL, "Too many iterations");
+    }
+    if (user.length() > ClientNames.USER_CHARACTERS_MAX) {
+      throw new WireException(
+          ErrorCode.UNACCEPTABLE_CREDENTIAL,
+          "Username must not be longer than %s characters"
+              .formatted(ClientNames.USER_CHARACTERS_MAX));
+    }
+    if (salt.length > SALT_BYTES_MAX) {
+      throw new WireException(
+          ErrorCode.UNACCEPTABLE_CREDENTIAL,
+          "Salt must not be longer than %s bytes".formatted(SALT_BYTES_MAX));
     }
     try {
       ScramFormatter formatter = new ScramFormatter(known);

@@ -136,6 +136,8 @@ class DelegationTokenHandlersTest {
     assertThat(createFor(KafkaPrincipal.USER_TYPE, "ANONYMOUS"))
         .isEqualTo(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
     assertThat(createFor(KafkaPrincipal.USER_TYPE, "bob")).isEqualTo(ErrorCode.NONE);
+    assertThat(createFor(KafkaPrincipal.USER_TYPE, "b".repeat(1_001)))
+        .isEqualTo(ErrorCode.POLICY_VIOLATION);
   }
 
   private ErrorCode createFor(@Nullable String ownerType, String owner) {

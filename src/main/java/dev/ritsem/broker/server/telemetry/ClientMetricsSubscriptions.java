@@ -105,11 +105,14 @@ public final class ClientMetricsSubscriptions {
    *
    * @throws WireException THROTTLING_QUOTA_EXCEEDED if it asks again before its next push is due
    */
-  public synchronized Subscription subscribe(Uuid instance, TelemetryClient attributes) {
+  public Subscription subscribe(Uuid instance, TelemetryClient attributes) {
+    return give(instance, subscriptionFor(instance, attributes));
+  }
+
+  private synchronized Subscription give(Uuid instance, Subscription current) {
     Client client = client(instance);
     long now = nowMs();
     Given known = client.subscription;
-    Subscription current = subscriptionFor(instance, attributes);
     if (known != null
         && !client.mayAskAgain
         && known.equals(Given.of(current))
@@ -140,14 +143,18 @@ public final class ClientMetricsSubscriptions {
    * @return what the client pushes
    * @throws WireException INVALID_REQUEST, THROTTLING_QUOTA_EXCEEDED or UNKNOWN_SUBSCRIPTION_ID
    */
-  public synchronized Subscription admitPush(
+  public Subscription admitPush(
       Uuid instance, TelemetryClient attributes, int subscriptionId, boolean terminating) {
+    return admit(instance, subscriptionFor(instance, attributes), subscriptionId, terminating);
+  }
+
+  private synchronized Subscription admit(
+      Uuid instance, Subscription current, int subscriptionId, boolean terminating) {
     Client client = client(instance);
     if (client.terminating) {
       throw WireException.invalidRequest(
           "Client [%s] pushed metrics after its terminating push".formatted(instance));
     }
-    Subscription current = subscriptionFor(instance, attributes);
     Given known = client.subscription;
     if (known == null) {
       // This broker has not seen the client: it had its subscription from another one.
@@ -174,6 +181,7 @@ public final class ClientMetricsSubscriptions {
     return clients.findOrAdd(instance, Client::new);
   }
 
+  /** Patterns can be slow, so this runs outside the lock that all event loops share. */
   private Subscription subscriptionFor(Uuid instance, TelemetryClient client) {
     TreeSet<String> metrics = new TreeSet<>();
     int intervalMs = INTERVAL_MS_DEFAULT;

@@ -59,7 +59,8 @@ record MetadataGrowth(long bytes, long replicaBytes, boolean isAdministration) {
   }
 
   /**
-   * What a request that has ended may have added.
+   * What a request that has ended may have added. Tokens do not count: any user can create ones
+   * that expire at once, and the controller limits those that exist.
    *
    * @param response null if it has failed
    */
@@ -68,7 +69,9 @@ record MetadataGrowth(long bytes, long replicaBytes, boolean isAdministration) {
       @Nullable Object response,
       ClusterImage image,
       Settings settings) {
-    return onlyValidates(request) ? NONE : of(request, refusedIn(response), image, settings);
+    return onlyValidates(request) || request instanceof CreateDelegationToken
+        ? NONE
+        : of(request, refusedIn(response), image, settings);
   }
 
   private static boolean onlyValidates(ControllerRequest<?> request) {

@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.ErrorCode;
@@ -26,6 +27,8 @@ import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.token.DelegationTokenRequest.CreateDelegationToken;
+import dev.ritsem.broker.metadata.token.StoredToken;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
@@ -86,6 +89,26 @@ class MetadataMemoryTest {
     assertThat(admits(ConfigOperation.set("key1", "2"))).isTrue();
     assertThat(admits(ConfigOperation.set("retention.ms", "1000"))).isTrue();
     assertThat(admits(ConfigOperation.delete("list"))).isTrue();
+  }
+
+  /** Any user can create tokens that expire at once. */
+  @Test
+  void tokensThatComeAndGoDoNotAddUpBetweenMeasurements() {
+    images.publish(cluster.image);
+    memory.measure();
+    StoredToken token =
+        new StoredToken("id", "hash", "User:a", "User:a", List.of("x".repeat(7_000)), 0, 1, 1);
+
+    for (int i = 0; i < 1_000; i++) {
+      MetadataMemory.Reservation reserved = memory.reserve(new CreateDelegationToken(token));
+      cluster.apply(new GroupConfigsChanged("g", Map.of("a", "" + i), Set.of()));
+      images.publish(cluster.image);
+      reserved.end(1L, null);
+    }
+
+    CreateTopics topic =
+        new CreateTopics(List.of(new NewTopic("a", 1, 1, List.of(), Map.of())), false);
+    assertThatNoException().isThrownBy(() -> memory.reserve(topic));
   }
 
   @Test

@@ -3,9 +3,10 @@ package dev.ritsem.wire.schema;
 import java.io.ByteArrayOutputStream;
 import java.util.Locale;
 
-/** The JSON that a library writes for a value. Names come from the schema, so it can be huge. */
+/** The JSON of an example. Names and defaults come from the schema, so it can be huge. */
 public final class LimitedJson extends ByteArrayOutputStream {
-  private static final int BYTES_MAX = 8_000_000;
+  /** More than a person would edit, and little enough to need no charge. */
+  private static final int BYTES_MAX = 100_000;
 
   @Override
   public synchronized void write(int one) {

@@ -13,6 +13,24 @@ import org.junit.jupiter.api.Test;
 
 class ValueEncoderTest {
   @Test
+  void anExampleThatIsTooLongToEditIsEmpty() throws Exception {
+    String schema =
+        "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"%s\",\"type\":\"int\"}]}";
+
+    assertThat(exampleOf(schema.formatted("a".repeat(1_000)))).hasSizeGreaterThan(1_000);
+    assertThat(
+            exampleOf(
+                schema
+                    .replace("\"int\"", "\"string\",\"default\":\"%s\"")
+                    .formatted("a", "b".repeat(200_000))))
+        .hasSize(2);
+  }
+
+  private static String exampleOf(String schema) throws Exception {
+    return new ValueEncoder(1, SchemaType.AVRO.parse(schema, List.of())).example();
+  }
+
+  @Test
   void validationEndsAtTheDeadline() throws Exception {
     ValueEncoder encoder =
         new ValueEncoder(1, SchemaType.JSON.parse("{\"items\":{\"minimum\":0}}", List.of()));

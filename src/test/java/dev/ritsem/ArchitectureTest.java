@@ -167,6 +167,17 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "org.apache.avro..", "com.squareup..", "com.google.protobuf..", "okio..", "kotlin..");
 
+  /** Avro's readers and grammars can take minutes for a client's schema, without a checkpoint. */
+  @ArchTest
+  static final ArchRule a_node_reads_avro_values_itself =
+      noClasses()
+          .that()
+          .resideInAPackage(inside("wire.schema"))
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "org[.]apache[.]avro[.](io[.].*|.*Datum.*|Resolver.*|SchemaCompatibility.*)");
+
   @ArchTest
   static final ArchRule maven_stays_behind_connect =
       noClasses()

@@ -37,7 +37,7 @@ final class AvroInput {
   private static final int SHOWN_MAX = 100;
 
   /** Defaults and sizes come from the schema, so a short text can stand for a large value. */
-  static final int BYTES_MAX = 8_000_000;
+  private static final int BYTES_MAX = 8_000_000;
 
   private static final int PARTS_MAX = 1_000_000;
 

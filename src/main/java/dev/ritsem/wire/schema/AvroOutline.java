@@ -40,7 +40,6 @@ final class AvroOutline {
 
   private final SchemaNames names;
   private long types;
-  private long fixedBytesMax;
 
   AvroOutline(SchemaMemory memory) {
     this.names = new SchemaNames(memory);
@@ -74,11 +73,6 @@ final class AvroOutline {
     } catch (IOException e) {
       throw new InvalidSchemaException("it is not JSON", e);
     }
-  }
-
-  /** The size of the largest type {@code fixed} that was read. */
-  long fixedBytesMax() {
-    return fixedBytesMax;
   }
 
   long namesBytes() {
@@ -121,9 +115,6 @@ final class AvroOutline {
     checkAliases(schema.path("aliases"), namespace);
     heights.put(fullName, 0);
     String type = schema.path("type").asText();
-    if (type.equals("fixed")) {
-      fixedBytesMax = Math.max(fixedBytesMax, schema.path("size").asLong());
-    }
     int height = 0;
     if (type.equals("record") || type.equals("error")) {
       for (JsonNode field : schema.path("fields")) {

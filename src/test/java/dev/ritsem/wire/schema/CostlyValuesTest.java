@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small values and schemas for which a library would take much time or memory. */
 class CostlyValuesTest {
-  private static final long TREE_BYTES = AvroSchema.UncachedReader.BYTES_MAX;
+  private static final long TREE_BYTES = AvroStandardInput.BYTES_MAX;
 
   private static ParsedSchema parse(SchemaType type, String text) throws InvalidSchemaException {
     return type.parse(text.replace('\'', '"'), List.of());
@@ -266,15 +266,14 @@ class CostlyValuesTest {
     ParsedSchema schema =
         parse(SchemaType.AVRO, "{'type':'array','items':{'type':'map','values':'int'}}");
 
-    assertThatThrownBy(() -> schema.bytesOf("[" + each(TREE_BYTES / 100, ",", i -> "{}") + "]"))
+    assertThatThrownBy(() -> schema.bytesOf("[" + each(TREE_BYTES / 40, ",", i -> "{}") + "]"))
         .isInstanceOf(SchemaLimitException.class);
   }
 
   @Test
-  void avroJsonOfManyUnknownMembersIsTooLarge() throws Exception {
-    ParsedSchema schema =
-        parse(SchemaType.AVRO, "{'type':'record','name':'R','fields':[{'name':'a','type':'int'}]}");
-    String json = "{" + each(TREE_BYTES / 400, ",", i -> "\"" + i + "\":0") + "}";
+  void avroJsonOfManyMembersIsTooLarge() throws Exception {
+    ParsedSchema schema = parse(SchemaType.AVRO, "{'type':'map','values':'int'}");
+    String json = "{" + each(TREE_BYTES / 200, ",", i -> "\"" + i + "\":0") + "}";
 
     assertThatThrownBy(() -> schema.bytesOf(json)).isInstanceOf(SchemaLimitException.class);
   }

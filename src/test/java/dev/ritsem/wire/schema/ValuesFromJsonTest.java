@@ -146,7 +146,7 @@ class ValuesFromJsonTest {
   }
 
   @Test
-  void avrosOwnReaderGetsNoHugeFixed() throws Exception {
+  void aHugeFixedIsNotAllocated() throws Exception {
     ParsedSchema schema =
         SchemaType.AVRO.parse("{\"type\":\"fixed\",\"name\":\"F\",\"size\":2000000000}", List.of());
 
@@ -155,7 +155,7 @@ class ValuesFromJsonTest {
 
   /** Each record has the next one twice, so the example would have 2^40 parts. */
   @Test
-  void anExampleAndTheReaderOfJsonHaveALimit() throws Exception {
+  void neitherAnExampleNorTheReaderOfJsonExpandsTheSchema() throws Exception {
     StringBuilder fields = new StringBuilder("\"int\"");
     for (int i = 0; i < 40; i++) {
       fields.insert(
@@ -167,7 +167,7 @@ class ValuesFromJsonTest {
     }
     ParsedSchema schema = SchemaType.AVRO.parse(fields.toString(), List.of());
     assertThat(schema.example().toString()).hasSizeBetween(1_000, 20_000);
-    assertThatThrownBy(() -> schema.bytesOf("{}")).hasMessageContaining("1,000,000 types");
+    assertThatThrownBy(() -> schema.bytesOf("{}")).hasMessageContaining("missing the field a");
   }
 
   @ParameterizedTest

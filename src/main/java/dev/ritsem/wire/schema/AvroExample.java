@@ -58,12 +58,17 @@ final class AvroExample {
       case ENUM -> JSON.textNode(schema.getEnumSymbols().get(0));
       case UNION -> value(schema.getTypes().get(0));
       case ARRAY ->
-          open.contains(schema.getElementType().getFullName())
+          isOpen(schema.getElementType())
               ? JSON.arrayNode()
               : JSON.arrayNode().add(value(schema.getElementType()));
       case MAP -> JSON.objectNode();
       case RECORD -> record(schema);
     };
+  }
+
+  /** The name of a union is made of those of all its types, at each call. */
+  private boolean isOpen(Schema schema) {
+    return schema.getType() == Schema.Type.RECORD && open.contains(schema.getFullName());
   }
 
   private static JsonNode number(LogicalType type) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.ritsem.broker.log.Allocations;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -76,6 +77,30 @@ class CostlyValuesTest {
 
     IntStream.range(0, 3_000).forEach(i -> value.addObject());
     assertThatThrownBy(() -> schema.readJson(value)).hasMessageContaining("10,000,000 checks");
+  }
+
+  /** Avro joins the names of all branches for it, each time. */
+  @Test
+  void anExampleDoesNotAskForTheNameOfAUnion() throws Exception {
+    String branches =
+        each(
+            1_000,
+            ",",
+            i -> "{'type':'fixed','size':1,'name':'%s%s'}".formatted("n".repeat(250), i));
+    String first =
+        "{'type':'record','name':'S','fields':[{'name':'a','type':{'type':'array','items':[%s]}}]}"
+            .formatted(branches);
+    ParsedSchema schema =
+        parse(
+            SchemaType.AVRO,
+            "{'type':'record','name':'R','fields':[%s]}"
+                .formatted(
+                    each(
+                        400,
+                        ",",
+                        i -> "{'name':'f%s','type':%s}".formatted(i, i == 0 ? first : "'S'"))));
+
+    assertThat(Allocations.bytesOf(schema::example)).isLessThan(10_000_000);
   }
 
   @Test

@@ -64,11 +64,11 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
       SSLEngine engine = login.newEngine(client);
       HandshakeTasks tasks = new HandshakeTasks(channel, client.getAddress(), handshakes);
       CompactingSslHandler tls =
-          new CompactingSslHandler(
-              engine, hasSlowTasks(engine) ? tasks : ImmediateExecutor.INSTANCE, held);
+          hasSlowTasks(engine)
+              ? tasks.newTls(engine, held)
+              : new CompactingSslHandler(engine, ImmediateExecutor.INSTANCE, held);
       // A first request may bring a body of any shape before its password is checked.
       tls.limitShortRecords(() -> !tls.handshakeFuture().isDone(), faults);
-      tls.handshakeFuture().addListener(done -> forbidRenegotiation(tls.engine()));
       tls.handshakeFuture().addListener(done -> channel.config().setAutoRead(true));
       context
           .pipeline()
@@ -108,13 +108,5 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
     channel.closeFuture().addListener(closed -> claim.release());
     OpenConnections.passToUser(channel, claim);
     return claim;
-  }
-
-  /** Without cipher suites, another handshake fails. BoringSSL and TLS 1.3 never renegotiate. */
-  private static void forbidRenegotiation(SSLEngine engine) {
-    if (!(engine instanceof OpenSslEngine)
-        && !engine.getSession().getProtocol().equals("TLSv1.3")) {
-      engine.setEnabledCipherSuites(new String[0]);
-    }
   }
 }

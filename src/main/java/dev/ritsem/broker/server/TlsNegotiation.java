@@ -15,7 +15,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -33,7 +32,6 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
   private final SocketConnection connection;
 
   private boolean begun;
-  private boolean established;
 
   /**
    * @param blocking for the private key's work and the check of certificates
@@ -74,10 +72,8 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
     HandshakeTasks tasks = new HandshakeTasks(context.channel(), client.getAddress(), blocking);
     CompactingSslHandler tls =
-        new CompactingSslHandler(
-            security.newEngine(client.getAddress(), client.getPort()),
-            task -> runHandshakeTask(task, tasks),
-            connection::holdTlsRecord);
+        tasks.newTls(
+            security.newEngine(client.getAddress(), client.getPort()), connection::holdTlsRecord);
     tls.limitShortRecords(
         () -> connection.account().equals(LongRounds.BEFORE_LOGIN), connection::closeFaulty);
     context
@@ -92,22 +88,10 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     context.pipeline().fireChannelRead(message);
   }
 
-  /**
-   * After the handshake, the JDK's engine has tasks only if the client begins another one with TLS
-   * 1.2. That closes the connection, as in Kafka. BoringSSL refuses it by itself.
-   */
-  private void runHandshakeTask(Runnable task, HandshakeTasks tasks) {
-    if (established) {
-      throw new RejectedExecutionException("TLS renegotiation is not supported");
-    }
-    tasks.execute(task);
-  }
-
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent handshake) {
       if (handshake.isSuccess()) {
-        established = true;
         context.pipeline().remove(HandshakeTasks.class);
         SSLSession session = context.pipeline().get(SslHandler.class).engine().getSession();
         if (!security.authenticates()) {

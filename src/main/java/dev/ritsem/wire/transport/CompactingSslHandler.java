@@ -19,7 +19,7 @@ import javax.net.ssl.SSLException;
  * single bytes makes it hold hundreds of times as much. Only what is left at the end of a batch of
  * reads is copied. Used on the connection's event loop.
  */
-public final class CompactingSslHandler extends SslHandler {
+public class CompactingSslHandler extends SslHandler {
   private final LongConsumer memory;
   private final ShortRecordLimit shortRecords = new ShortRecordLimit();
   private int chargedBytes;

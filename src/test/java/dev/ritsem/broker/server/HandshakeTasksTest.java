@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -101,6 +102,21 @@ class HandshakeTasksTest {
     assertThat(served).containsExactly("192.0.2.2");
   }
 
+  @Test
+  void noTaskBeginsWhileTheEventLoopPollsTheEngine() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    HandshakeTasks tasks = new HandshakeTasks(channel, InetAddress.getLoopbackAddress(), threads);
+
+    tasks.execute(() -> served.add("first"));
+
+    assertThat(handedOn).isEmpty();
+    assertThatThrownBy(() -> tasks.execute(() -> served.add("second")))
+        .isInstanceOf(RejectedExecutionException.class);
+    channel.runPendingTasks();
+    runAll();
+    assertThat(served).containsExactly("first");
+  }
+
   private Channel handshakeFrom(String address) throws IOException {
     return handshakeFrom(address, 500);
   }
@@ -111,6 +127,7 @@ class HandshakeTasksTest {
     channel.pipeline().addFirst(tasks);
     channel.writeInbound(Unpooled.wrappedBuffer(new byte[bytes]));
     tasks.execute(() -> served.add(address));
+    channel.runPendingTasks();
     return channel;
   }
 

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.limit.ClientNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,11 @@ import org.slf4j.LoggerFactory;
 public record Refusal(ErrorCode error, @Nullable String message) {
   private static final Logger log = LoggerFactory.getLogger(Refusal.class);
   private static final int BRIEF_LENGTH_MAX = 500;
+
+  /** Shortens a message that no response could hold. */
+  public Refusal {
+    message = message == null ? null : ClientNames.shortened(message);
+  }
 
   /**
    * The error for a failure. A failure that is not meant for clients is logged and becomes

@@ -2,6 +2,7 @@ package dev.ritsem.broker.coordinator.group.streams;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.CopartitionGroup;
 import dev.ritsem.broker.coordinator.group.record.StreamsTopology.InternalTopic;
@@ -260,7 +261,8 @@ final class TopologyResolver {
       }
     }
     if (new HashSet<>(given.values()).size() > 1) {
-      return "Following topics do not have the same number of partitions: [" + given + "]";
+      return ClientNames.shortened(
+          "Following topics do not have the same number of partitions: [" + given + "]");
     }
     int count = given.isEmpty() ? largest(flexible) : given.get(given.firstKey());
     flexible.forEach(topic -> decided.put(topic, count));

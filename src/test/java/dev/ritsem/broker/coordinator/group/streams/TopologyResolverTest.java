@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +76,23 @@ class TopologyResolverTest {
     assertThat(status(resolve(topology, Map.of("a", 2, "b", 3))))
         .isEqualTo(Code.INCORRECTLY_PARTITIONED_TOPICS);
     assertThat(resolve(topology, Map.of("a", 3, "b", 3)).isReady()).isTrue();
+  }
+
+  @Test
+  void theStatusOfManyCopartitionedTopicsFitsIntoAResponse() {
+    String[] names =
+        IntStream.range(0, 200).mapToObj(i -> "t".repeat(240) + i).toArray(String[]::new);
+    List<Short> all = IntStream.range(0, names.length).mapToObj(i -> (short) i).toList();
+    StreamsTopology topology =
+        topology(
+            reading("0", names).together(new CopartitionGroup(all, List.of(), List.of())).build());
+
+    StreamsStatus status =
+        ResolvedTopology.of(topology, topic -> topic.endsWith("0") ? 1 : 2).problem();
+
+    assertThat(Objects.requireNonNull(status).detail())
+        .startsWith("Following topics do not have the same number of partitions")
+        .hasSizeLessThan(Short.MAX_VALUE);
   }
 
   @Test

@@ -62,6 +62,13 @@ public final class LogOutput {
   /** Warns of each odd field in a schema, so any user could flood the log. */
   private static final String AVRO = "org.apache.avro";
 
+  /**
+   * Protobuf quotes each odd timestamp of a value, past Logback to standard error. The JDK forgets
+   * the level of a logger that is not referred to.
+   */
+  private static final java.util.logging.Logger PROTOBUF =
+      java.util.logging.Logger.getLogger("com.google.protobuf");
+
   private LogOutput() {}
 
   /** The form of a line. */
@@ -181,6 +188,7 @@ public final class LogOutput {
     QUIET.forEach(name -> context.getLogger(name).setLevel(quiet));
     REPETITIVE.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
     context.getLogger(AVRO).setLevel(Level.ERROR);
+    PROTOBUF.setLevel(java.util.logging.Level.SEVERE);
     REPORTED.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
   }
 }

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.util.Timestamps;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,16 @@ class LogOutputTest {
     LogOutput.attach(context, new ListAppender<>(), Level.INFO);
 
     assertThat(context.getLogger("org.apache.avro.Schema").isWarnEnabled()).isFalse();
+  }
+
+  @Test
+  void aUsersValuesCannotFloodStandardErrorWithProtobufsWarnings() {
+    LogOutput.attach(context, new ListAppender<>(), Level.INFO);
+
+    assertThat(
+            java.util.logging.Logger.getLogger(Timestamps.class.getName())
+                .isLoggable(java.util.logging.Level.WARNING))
+        .isFalse();
   }
 
   @Test

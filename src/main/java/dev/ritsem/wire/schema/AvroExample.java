@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -29,6 +30,7 @@ final class AvroExample {
   /** A default can be large, so each is shown once. */
   private final Set<Schema.Field> defaulted = Collections.newSetFromMap(new IdentityHashMap<>());
 
+  private final AvroInput defaults = new AvroInput();
   private int parts;
   private int depth;
 
@@ -90,10 +92,18 @@ final class AvroExample {
       record.set(
           field.name(),
           field.hasDefaultValue() && defaulted.add(field)
-              ? AvroInput.standard(field)
+              ? defaultOf(field)
               : value(field.schema()));
     }
     open.remove(schema.getFullName());
     return record;
+  }
+
+  private JsonNode defaultOf(Schema.Field field) {
+    try {
+      return defaults.defaultOf(field);
+    } catch (IOException tooManyChecks) {
+      return value(field.schema());
+    }
   }
 }

@@ -1,7 +1,10 @@
 package dev.ritsem.wire.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BinaryNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.base.limit.TaskAttempt;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,7 +17,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
-import java.util.Base64;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -23,7 +25,7 @@ import java.util.Map;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
-import org.apache.avro.util.internal.JacksonUtils;
+import org.apache.avro.util.internal.Accessor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +127,7 @@ final class AvroInput {
       case STRING -> value.isTextual();
       case BYTES, FIXED ->
           value.isTextual()
+              || value.isBinary()
               || (value.isNumber() && schema.getLogicalType() instanceof LogicalTypes.Decimal);
       case ENUM -> value.isTextual() && schema.hasEnumSymbol(value.textValue());
       case ARRAY -> value.isArray();
@@ -228,16 +231,24 @@ final class AvroInput {
   }
 
   private void union(List<Schema> types, JsonNode value, String place) throws IOException {
+    int index = branch(types, value);
+    if (index < 0) {
+      throw new IOException(
+          "%s must be one of %s, but is %s"
+              .formatted(place, types.stream().map(Schema::getName).toList(), cut(value)));
+    }
+    ZigZag.writeLong(index, out);
+    write(types.get(index), value, place);
+  }
+
+  /** The index of the first type that fits; -1 if none does. */
+  private int branch(List<Schema> types, JsonNode value) throws IOException {
     for (int i = 0; i < types.size(); i++) {
       if (fits(types.get(i), value)) {
-        ZigZag.writeLong(i, out);
-        write(types.get(i), value, place);
-        return;
+        return i;
       }
     }
-    throw new IOException(
-        "%s must be one of %s, but is %s"
-            .formatted(place, types.stream().map(Schema::getName).toList(), cut(value)));
+    return -1;
   }
 
   private void array(Schema element, JsonNode value, String place) throws IOException {
@@ -278,7 +289,7 @@ final class AvroInput {
       }
       write(
           field.schema(),
-          given == null ? defaults.computeIfAbsent(field, AvroInput::standard) : given,
+          given == null ? defaultOf(field) : given,
           below(place, ".", field.name()));
     }
     depth--;
@@ -293,11 +304,53 @@ final class AvroInput {
   }
 
   /** The default of a field that has one, as this class takes it. */
-  static JsonNode standard(Schema.Field field) {
-    Object value = field.defaultVal();
-    return value instanceof byte[] bytes
-        ? TextNode.valueOf(Base64.getEncoder().encodeToString(bytes))
-        : JacksonUtils.toJsonNode(value);
+  JsonNode defaultOf(Schema.Field field) throws IOException {
+    JsonNode known = defaults.get(field);
+    if (known == null) {
+      known = withBytes(field.schema(), Accessor.defaultValue(field));
+      defaults.put(field, known);
+    }
+    return known;
+  }
+
+  /** A default has a character for each byte, not base64. What does not fit stays as it is. */
+  private JsonNode withBytes(Schema schema, JsonNode value) throws IOException {
+    if (!fits(schema, value)) {
+      return value;
+    }
+    return switch (schema.getType()) {
+      case BYTES, FIXED ->
+          value.isTextual()
+              ? BinaryNode.valueOf(value.textValue().getBytes(StandardCharsets.ISO_8859_1))
+              : value;
+      case UNION -> {
+        int index = branch(schema.getTypes(), value);
+        yield index < 0 ? value : withBytes(schema.getTypes().get(index), value);
+      }
+      case ARRAY -> {
+        ArrayNode elements = JsonNodeFactory.instance.arrayNode();
+        for (JsonNode element : value) {
+          elements.add(withBytes(schema.getElementType(), element));
+        }
+        yield elements;
+      }
+      case MAP, RECORD -> membersWithBytes(schema, value);
+      default -> value;
+    };
+  }
+
+  /** Avro ignores the members of a default that its record does not have. */
+  private JsonNode membersWithBytes(Schema schema, JsonNode value) throws IOException {
+    ObjectNode members = JsonNodeFactory.instance.objectNode();
+    for (Map.Entry<String, JsonNode> member : value.properties()) {
+      String name = member.getKey();
+      if (schema.getType() == Schema.Type.MAP) {
+        members.set(name, withBytes(schema.getValueType(), member.getValue()));
+      } else if (schema.getField(name) != null) {
+        members.set(name, withBytes(schema.getField(name).schema(), member.getValue()));
+      }
+    }
+    return members;
   }
 
   private static String cut(JsonNode value) {

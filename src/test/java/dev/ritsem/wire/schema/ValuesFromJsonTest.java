@@ -7,13 +7,20 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.generic.GenericRecord;
+import org.apache.avro.generic.GenericRecordBuilder;
+import org.apache.avro.io.EncoderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Values that people write by hand, as JSON. */
 class ValuesFromJsonTest {
@@ -143,6 +150,51 @@ class ValuesFromJsonTest {
 
     assertThatThrownBy(() -> schema.bytesOf("{}")).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> schema.readJson(JSON.readTree("{}"))).isInstanceOf(IOException.class);
+  }
+
+  /** A schema writes bytes as characters, and the console as base64. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'bytes','default':'ab\\u00ffd'",
+        "{'type':'array','items':'bytes'},'default':['abcd']",
+        "{'type':'map','values':{'type':'fixed','name':'F','size':4}},'default':{'k':'abcd'}",
+        "{'type':'array','items':['bytes','null']},'default':['abcd']",
+        "{'type':'record','name':'In','fields':[{'name':'b','type':'bytes'},"
+            + "{'name':'s','type':'string','default':'abcd'}]},'default':{'b':'abcd'}"
+      })
+  void defaultsHaveTheBytesThatAvroGivesThem(String field) throws Exception {
+    String text = recordWith(field);
+    Schema avro = new Schema.Parser().parse(text);
+    ByteArrayOutputStream expected = new ByteArrayOutputStream();
+    new GenericDatumWriter<GenericRecord>(avro)
+        .write(
+            new GenericRecordBuilder(avro).build(),
+            EncoderFactory.get().directBinaryEncoder(expected, null));
+    ParsedSchema schema = SchemaType.AVRO.parse(text, List.of());
+
+    assertThat(List.of(JSON.readTree("{}"), JSON.readTree(schema.example().toString())))
+        .allSatisfy(
+            value ->
+                assertThat(schema.readJson(value))
+                    .isEqualTo(ByteBuffer.wrap(expected.toByteArray())));
+  }
+
+  @Test
+  void aDefaultOfAnotherTypeIsReported() throws Exception {
+    ParsedSchema schema =
+        SchemaType.AVRO.parse(
+            recordWith("{'type':'array','items':'int'},'default':['a']"), List.of());
+
+    assertThat(schema.example().has("f")).isTrue();
+    assertThatThrownBy(() -> schema.readJson(JSON.readTree("{}")))
+        .hasMessageContaining("the value.f[0] must be int");
+  }
+
+  private static String recordWith(String field) {
+    return "{'type':'record','name':'R','fields':[{'name':'f','type':%s}]}"
+        .formatted(field)
+        .replace('\'', '"');
   }
 
   @Test

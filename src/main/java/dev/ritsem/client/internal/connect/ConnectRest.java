@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.base.limit.ClientNames;
 import dev.ritsem.client.internal.diagnostics.ConnectorStatus;
 import dev.ritsem.wire.schema.UntrustedJson;
 import dev.ritsem.wire.transport.OneShotHttp;
@@ -55,6 +56,9 @@ public final class ConnectRest {
   private static final int ATTEMPTS = 100;
 
   private static final long PAUSE_MS = 300;
+
+  /** Each repeats the name of its setting, so a small response could stand for gigabytes. */
+  private static final int PROBLEMS_MAX = 100;
 
   private static final String CLASS = "connector.class";
 
@@ -161,11 +165,17 @@ public final class ConnectRest {
       throw e;
     }
     List<String> problems = new ArrayList<>();
+    int count = 0;
     for (JsonNode setting : result.path("configs")) {
       JsonNode value = setting.path("value");
-      value
-          .path("errors")
-          .forEach(error -> problems.add(value.path("name").asText() + ": " + error.asText()));
+      for (JsonNode error : value.path("errors")) {
+        if (++count <= PROBLEMS_MAX) {
+          problems.add(ClientNames.kept(value.path("name").asText()) + ": " + error.asText());
+        }
+      }
+    }
+    if (count > PROBLEMS_MAX) {
+      problems.add("and %s more".formatted(count - PROBLEMS_MAX));
     }
     return problems;
   }

@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,19 @@ class ConnectRestTest {
   }
 
   @Test
+  void theProblemsOfSettingsDoNotMultiplyAResponse() throws Exception {
+    String result =
+        "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[%s\"\"]}}]}"
+            .formatted("n".repeat(2_000), "\"\",".repeat(1_000));
+
+    List<String> problems =
+        ask(result, bytes -> {}, worker -> worker.problems(Map.of("connector.class", "Any")));
+
+    assertThat(problems).hasSize(101).endsWith("and 901 more");
+    assertThat(problems).allMatch(problem -> problem.length() < 300);
+  }
+
+  @Test
   void clientsHaveNoThreadsOfTheirOwn() {
     List<ConnectRest> clients = new ArrayList<>();
     long before = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
@@ -57,11 +71,20 @@ class ConnectRestTest {
 
   private static boolean isReady(String health, LongConsumer memory)
       throws IOException, InterruptedException {
-    byte[] body = health.getBytes(StandardCharsets.UTF_8);
+    return ask(health, memory, ConnectRest::isReady);
+  }
+
+  private interface Question<T> {
+    T to(ConnectRest worker) throws IOException, InterruptedException;
+  }
+
+  private static <T> T ask(String response, LongConsumer memory, Question<T> question)
+      throws IOException, InterruptedException {
+    byte[] body = response.getBytes(StandardCharsets.UTF_8);
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
-        "/health",
+        "/",
         exchange -> {
           exchange.sendResponseHeaders(200, body.length);
           exchange.getResponseBody().write(body);
@@ -69,9 +92,9 @@ class ConnectRestTest {
         });
     server.start();
     try {
-      return new ConnectRest(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), null)
-          .charging(memory)
-          .isReady();
+      return question.to(
+          new ConnectRest(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), null)
+              .charging(memory));
     } finally {
       server.stop(0);
     }

@@ -61,16 +61,18 @@ final class GroupViews {
     return call.after(readings.groups.get())
         .thenApply(
             all -> {
-              Page<GroupRow> page =
+              Page<GroupLag> page =
                   Page.of(
                       call,
                       all.groups().stream()
                           .filter(group -> search.isIn(group.group()))
                           .flatMap(VisibleParts.groups(call))
                           .sorted(order)
-                          .map(GroupRow::of)
                           .toList());
-              return new GroupsView(page.total(), page.rows(), VisibleParts.missing(call, all));
+              return new GroupsView(
+                  page.total(),
+                  page.rows().stream().map(GroupRow::of).toList(),
+                  VisibleParts.missing(call, all));
             });
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.diagnostics;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.ritsem.base.ShellWords;
+import dev.ritsem.base.limit.ClientNames;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public record HoldingTransaction(
   /** For example {@code the open transaction billing-1 for 8 min}. */
   public String describe() {
     String name =
-        transactionalId == null
+        transactionalId == null || !ClientNames.isKept(transactionalId)
             ? "an open transaction of producer %s in %s-%s".formatted(producerId, topic, partition)
             : "the open transaction " + transactionalId;
     return seconds == null ? name : name + " for " + Quantities.duration(seconds);
@@ -41,6 +42,11 @@ public record HoldingTransaction(
     if (transactionalId == null) {
       return "run 'ritsem transactions find-hanging --topic %s' to check whether the transaction is hanging"
           .formatted(topic);
+    }
+    if (!ClientNames.isKept(transactionalId)) {
+      // Each of thousands of groups can have this sentence.
+      return "its ID is too long to show; run 'ritsem transactions list' and look for producer "
+          + producerId;
     }
     return "%sif its producer is gone, terminate it (ritsem transactions terminate %s)"
         .formatted(

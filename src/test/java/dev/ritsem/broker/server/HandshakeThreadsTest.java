@@ -39,25 +39,25 @@ class HandshakeThreadsTest {
   @Test
   void aNodeWaitsForOneSlowTaskOfAnotherAddress() {
     for (int i = 0; i < 5; i++) {
-      begin("stranger", SMALL);
+      begin("unauthenticated", SMALL);
     }
     begin("node", SMALL);
 
     finishAll();
 
-    assertThat(ran).hasSize(6).startsWith("stranger", "node");
+    assertThat(ran).hasSize(6).startsWith("unauthenticated", "node");
   }
 
   @Test
   void largeHandshakesOfManyAddressesShareTheirTurns() {
     for (int i = 0; i < 5; i++) {
-      begin("stranger" + i, LARGE);
+      begin("unauthenticated" + i, LARGE);
     }
     begin("node", SMALL);
 
     finishAll();
 
-    assertThat(ran).hasSize(6).startsWith("stranger0", "node");
+    assertThat(ran).hasSize(6).startsWith("unauthenticated0", "node");
   }
 
   @Test

@@ -70,11 +70,21 @@ public final class HandlerCalls {
   /** The same without waiting for the response. */
   public static FutureReply start(
       RequestHandler<?> handler, int version, ApiMessage request, Connection connection) {
+    return start(handler, version, request, connection, "client");
+  }
+
+  /** The same with a client ID. */
+  public static FutureReply start(
+      RequestHandler<?> handler,
+      int version,
+      ApiMessage request,
+      Connection connection,
+      String clientId) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     RequestDispatcher dispatcher =
         new RequestDispatcher(Map.of(api, handler), connection.services());
     ByteBuffer frame =
-        RequestEncoder.encode(api, (short) version, CORRELATION_ID, "client", request);
+        RequestEncoder.encode(api, (short) version, CORRELATION_ID, clientId, request);
     frame.getInt();
     RequestFrame decoded =
         new RequestDecoder(dispatcher.versions(), SystemClock.INSTANCE).decode(frame);

@@ -100,9 +100,6 @@ final class ProduceOperation {
   private static final Set<ErrorCode> AMBIGUOUS =
       EnumSet.of(ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.KAFKA_STORAGE_ERROR);
 
-  /** The client by which Kafka's own tools write into internal topics. */
-  private static final String ADMIN_CLIENT_ID = "__admin_client";
-
   private final ProduceRequestData request;
   private final RequestContext context;
   private final Reply reply;
@@ -471,7 +468,7 @@ final class ProduceOperation {
   }
 
   private void refuseProtected(String topic) {
-    if (SystemTopics.isInternal(topic) && !ADMIN_CLIENT_ID.equals(context.clientId())) {
+    if (SystemTopics.isInternal(topic)) {
       throw new WireException(
           ErrorCode.INVALID_TOPIC_EXCEPTION, "Cannot append to internal topic " + topic);
     }

@@ -3,6 +3,7 @@ package dev.ritsem.broker.server.handler.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
@@ -19,6 +20,7 @@ import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.LedPartition;
 import dev.ritsem.broker.server.handler.LedPartitions;
 import dev.ritsem.broker.server.handler.PartitionLookup;
+import dev.ritsem.broker.server.handler.WireNode;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
@@ -83,6 +85,33 @@ class ProduceFaultTest {
     assertThat(good.log().view().logEndOffset()).isEqualTo(1);
   }
 
+  /**
+   * Kafka lets this client ID write there. Coordinators would load its records without a charge.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        SystemTopics.CONSUMER_OFFSETS,
+        SystemTopics.TRANSACTION_STATE,
+        SystemTopics.SHARE_GROUP_STATE
+      })
+  void noClientWritesToAnInternalTopic(String topic) {
+    LedPartitions partitions = new LedPartitions();
+    LedPartition internal = partitions.add(new TopicId(1, 1), topic, 0);
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) 1);
+    request.topicData().add(batch(topic));
+
+    Object response =
+        HandlerCalls.start(
+                handlerOf(partitions), 9, request, new ClosableConnection(), "__admin_client")
+            .sent()
+            .join();
+
+    assertThat(ErrorCode.of(WireNode.onlyPart(response).errorCode()))
+        .isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
+    assertThat(internal.log().view().logEndOffset()).isZero();
+  }
+
   @Test
   void slowBatchesTakeTurnsAndKeepTheirOrder() {
     assertThat(inTurns(() -> batch("good").partitionData().get(0), 3))
@@ -112,14 +141,7 @@ class ProduceFaultTest {
 
     HandlerCalls.FutureReply reply =
         HandlerCalls.start(
-            new ProduceHandler(
-                new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
-                (broker, api, sent, highest) -> new CompletableFuture<>(),
-                new AskedVerifier(),
-                NoSchemas.INSTANCE,
-                Settings::defaults,
-                MemoryBudget.unlimited(),
-                new ManualClock(0)),
+            handlerOf(partitions),
             9,
             new ProduceRequestData()
                 .setAcks((short) 1)
@@ -151,20 +173,24 @@ class ProduceFaultTest {
                 });
 
     HandlerCalls.call(
-        new ProduceHandler(
-            new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
-            (broker, api, sent, highest) -> new CompletableFuture<>(),
-            new AskedVerifier(),
-            NoSchemas.INSTANCE,
-            Settings::defaults,
-            MemoryBudget.unlimited(),
-            new ManualClock(0)),
+        handlerOf(partitions),
         9,
         request,
         ProduceResponseData.class,
         new SomeConnection("PLAINTEXT", null, RequestServices.NONE.with(authorizer)));
 
     assertThat(good.lastPayer()).isEqualTo(isBroker ? "User:bob" : MemoryBudget.NODE);
+  }
+
+  private static ProduceHandler handlerOf(LedPartitions partitions) {
+    return new ProduceHandler(
+        new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+        (broker, api, sent, highest) -> new CompletableFuture<>(),
+        new AskedVerifier(),
+        NoSchemas.INSTANCE,
+        Settings::defaults,
+        MemoryBudget.unlimited(),
+        new ManualClock(0));
   }
 
   private static PartitionProduceData inflating() {

@@ -42,11 +42,14 @@ public final class InternalTopicCreation {
   /** Of the topics that were not created. Each heartbeat repeats them. */
   private static final int NAMED_TOPICS_MAX = 10;
 
-  /** Topics with a running or failed creation; more wait for a later heartbeat. */
-  private static final int TOPICS_MAX = 10_000;
+  /**
+   * Topics with a running or failed creation; more wait for a later heartbeat. No account pays for
+   * them, and each takes up to 1.4 KB.
+   */
+  private static final int TOPICS_MAX = 1_000;
 
   /** Accounts with fewer topics share a reserve of as many again. */
-  private static final int FEW_TOPICS = 100;
+  private static final int FEW_TOPICS = 20;
 
   private static final int ANY_VERSION = 0;
 
@@ -100,7 +103,9 @@ public final class InternalTopicCreation {
       Attempt running = new Attempt(account, now + CREATION_LIMIT.toNanos(), null);
       int topicsMax = own + missing.size() < FEW_TOPICS ? 2 * TOPICS_MAX : TOPICS_MAX;
       Attempt before =
-          attempts.size() < topicsMax ? attempts.putIfAbsent(topic.name(), running) : running;
+          attempts.size() < topicsMax
+              ? attempts.putIfAbsent(topic.name(), running)
+              : attempts.getOrDefault(topic.name(), running);
       if (before == null) {
         missing.add(newTopic(topic));
       } else if (before.failure() != null && failures.size() < NAMED_TOPICS_MAX) {
@@ -139,30 +144,37 @@ public final class InternalTopicCreation {
       List<NewTopic> topics,
       @Nullable List<TopicResult> results,
       @Nullable Throwable failure) {
+    Map<String, String> failures = new LinkedHashMap<>();
     if (results == null) {
-      topics.forEach(
-          topic ->
-              failed(
-                  account,
-                  topic.name(),
-                  Refusal.of(failure == null ? new IllegalStateException("no result") : failure)
-                      .toString()));
-      return;
-    }
-    for (TopicResult result : results) {
-      String name = String.valueOf(result.name());
-      if (result.succeeded() || result.error() == ErrorCode.TOPIC_ALREADY_EXISTS) {
-        attempts.remove(name);
-      } else {
-        failed(account, name, result.error() + ": " + result.message());
+      Refusal refusal =
+          Refusal.of(failure == null ? new IllegalStateException("no result") : failure);
+      topics.forEach(topic -> failures.put(topic.name(), cut(refusal.toString())));
+    } else {
+      for (TopicResult result : results) {
+        String name = String.valueOf(result.name());
+        if (result.succeeded() || result.error() == ErrorCode.TOPIC_ALREADY_EXISTS) {
+          attempts.remove(name);
+        } else {
+          failures.put(name, cut(result.error() + ": " + result.message()));
+        }
       }
     }
+    long endNanos = clock.nanoTime() + FAILURE_PAUSE.toNanos();
+    failures.forEach((topic, why) -> attempts.put(topic, new Attempt(account, endNanos, why)));
+    failures.entrySet().stream()
+        .findFirst()
+        .ifPresent(
+            first ->
+                log.warn(
+                    "{} of {} internal topics were not created, such as {}: {}",
+                    failures.size(),
+                    topics.size(),
+                    first.getKey(),
+                    first.getValue()));
   }
 
-  private void failed(String account, String topic, String message) {
-    // It is kept, and may quote a config of any length.
-    String why = message.substring(0, Math.min(message.length(), REASON_LENGTH_MAX));
-    log.warn("Internal topic {} was not created: {}", topic, why);
-    attempts.put(topic, new Attempt(account, clock.nanoTime() + FAILURE_PAUSE.toNanos(), why));
+  /** A reason is kept, and may quote a config of any length. */
+  private static String cut(String reason) {
+    return reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX));
   }
 }

@@ -14,6 +14,7 @@ import dev.ritsem.broker.server.handler.ClosableConnection;
 import dev.ritsem.broker.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.broker.server.handler.ScriptedAuthorizer;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.RetainedHeap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,28 @@ class InternalTopicCreationTest {
     creation.create(topic(1), context(ClosableConnection.of("second")));
 
     assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNotNull();
+  }
+
+  /** They are charged to no account, and stay until the next creation. */
+  @Test
+  void theFailuresOfManyUsersTakeLittleMemory() {
+    long before = RetainedHeap.of(creation);
+    for (int user = 0; user < 200; user++) {
+      String prefix = "t".repeat(230) + user + "-";
+      creation.create(
+          IntStream.range(0, 100)
+              .mapToObj(
+                  i ->
+                      new InternalTopic(
+                          prefix + i,
+                          1,
+                          (short) 1,
+                          new TreeMap<>(Map.of("\u20ac".repeat(600), "1"))))
+              .toList(),
+          context(ClosableConnection.of("user" + user)));
+    }
+
+    assertThat(RetainedHeap.of(creation) - before).isBetween(100_000L, 4_000_000L);
   }
 
   /** Each heartbeat repeats the reason, and a string of the protocol has at most 32,767 bytes. */

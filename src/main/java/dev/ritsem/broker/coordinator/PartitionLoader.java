@@ -76,7 +76,8 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
   /**
    * Loads all committed records.
    *
-   * @throws RuntimeException if the log cannot be read or has a corrupt record
+   * @throws UnreadableRecord if the format or a state machine refuses a record
+   * @throws RuntimeException if the log cannot be read
    */
   Loaded<M> load(LogView log) {
     long end = log.highWatermark();
@@ -158,9 +159,18 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
       while (records.hasNext()) {
         LogRecord record = records.next();
         if (record.offset() >= fromOffset) {
-          reader.accept(batch, record);
+          accept(reader, batch, record);
         }
       }
+    }
+  }
+
+  private static void accept(
+      BiConsumer<RecordBatch, LogRecord> reader, RecordBatch batch, LogRecord record) {
+    try {
+      reader.accept(batch, record);
+    } catch (RuntimeException fault) {
+      throw new UnreadableRecord(record.offset(), fault);
     }
   }
 
@@ -171,7 +181,7 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
       return;
     }
     if (key == null) {
-      throw new IllegalStateException("the record at " + record.offset() + " has no key");
+      throw new IllegalStateException("it has no key");
     }
     if (batch.isControl()) {
       endTransaction(batch.producerId(), ControlRecordType.of(key));

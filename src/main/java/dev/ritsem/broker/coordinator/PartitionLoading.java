@@ -157,11 +157,18 @@ final class PartitionLoading<
   @SuppressWarnings("unchecked")
   private Behavior<Command> onLoadEnded(LoadEnded end) {
     Loaded<M> loaded = (Loaded<M>) end.loaded();
+    Throwable fault = CompletionCause.ofNullable(end.fault());
+    if (fault instanceof UnreadableRecord) {
+      // Health shows an actor that keeps failing. Damage and failed disks have reports of their
+      // own.
+      throw new IllegalStateException(
+          leadership.id().topicPartition() + ": failed to load the coordinator", fault);
+    }
     if (loaded == null) {
       logger.error(
           "{}: failed to load the coordinator; retrying after a backoff",
           leadership.id().topicPartition(),
-          CompletionCause.ofNullable(end.fault()));
+          fault);
       return Behaviors.stopped();
     }
     if (partition == null || !leadership.epochs().follow(partition.view())) {

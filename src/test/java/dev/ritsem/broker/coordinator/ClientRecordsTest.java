@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.broker.coordinator.Counters.Action;
 import dev.ritsem.broker.coordinator.Counters.Added;
+import dev.ritsem.broker.supervision.Restarts;
+import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.TestActors;
+import dev.ritsem.wire.calls.Restart;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.CompressionLevels;
@@ -48,8 +51,21 @@ class ClientRecordsTest {
     assertThat(broker.askUntilServed(ENTITY, Action.READ, 0)).isEqualTo("111");
   }
 
+  /** Only counted failures reach the health of the cluster. */
+  @Test
+  void aRecordThatPreventsEveryLoadCountsAsAFailureOfTheCoordinator() {
+    partition.store(batch(new Added("unreadable", 1)));
+
+    Restarts restarts = SupervisionTree.of(actors.system()).restarts();
+    Patience.await(() -> restarts.actorCount() > 0);
+    assertThat(restarts.recent()).extracting(Restart::actor).containsOnly("counters-coordinator");
+  }
+
   private static ByteBuffer batch(long amount) {
-    Added event = new Added(ENTITY, amount);
+    return batch(new Added(ENTITY, amount));
+  }
+
+  private static ByteBuffer batch(Added event) {
     try (BatchBuilder builder =
         new BatchBuilder(Compression.NONE, CompressionLevels.DEFAULTS, 1024)) {
       builder.append(

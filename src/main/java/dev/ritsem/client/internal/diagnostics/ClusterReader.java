@@ -53,9 +53,13 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the state of a cluster from its brokers. Thread-safe; does not block. */
 public final class ClusterReader {
+  private static final Logger log = LoggerFactory.getLogger(ClusterReader.class);
+
   private static final String QUORUM_TOPIC = "__cluster_metadata";
 
   /** Pages open without what a broker that stands still would add. */
@@ -350,7 +354,11 @@ public final class ClusterReader {
     return parts
         .at(leader, ApiKeys.LIST_OFFSETS, request, ListOffsetsResponseData.class)
         .thenApply(ClusterReader::known)
-        .exceptionally(unreachable -> Map.of());
+        .exceptionally(
+            failure -> {
+              log.debug("The offsets of partitions at node {} stay unknown", leader, failure);
+              return Map.of();
+            });
   }
 
   private static Map<TopicPartition, Long> known(ListOffsetsResponseData response) {

@@ -32,6 +32,9 @@ final class HttpSessions {
   static final int OF_USER_MAX = 20;
   private static final int MAX = 1_000;
 
+  /** A session counts once more for each so many characters of its header. */
+  private static final int PLACE_CHARS = 2_048;
+
   /** A cookie is the id of the session, and behind it the key. */
   private static final int ID_BYTES = 16;
 
@@ -93,7 +96,8 @@ final class HttpSessions {
         new Session(
             crypt(Cipher.ENCRYPT_MODE, cookie, authorization.getBytes(StandardCharsets.UTF_8))
                 .orElseThrow(),
-            places.claim(user.toString(), 1, () -> remove(id)),
+            places.claim(
+                user.toString(), 1 + authorization.length() / PLACE_CHARS, () -> remove(id)),
             now));
     return Base64.getUrlEncoder().withoutPadding().encodeToString(cookie);
   }

@@ -3,6 +3,7 @@ package dev.ritsem.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.RetainedHeap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -53,6 +54,19 @@ class HttpSessionsTest {
     clock.advanceMs(TimeUnit.NANOSECONDS.toMillis(step));
 
     assertThat(sessions.authorization(used)).isEmpty();
+  }
+
+  /** A client can pad the header to the limit of all headers. */
+  @Test
+  void sessionsWithLongHeadersTakeMorePlaces() {
+    String padded = "Basic " + " ".repeat(16_000) + "YWRh";
+    String last = "";
+    for (int user = 0; user < 1_000; user++) {
+      last = sessions.begin(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "u" + user), padded);
+    }
+
+    assertThat(RetainedHeap.of(sessions)).isLessThan(3_000_000);
+    assertThat(sessions.authorization(last)).contains(padded);
   }
 
   @Test

@@ -170,7 +170,7 @@ public final class DeadLetterQueue {
         .fetch(offset, 1, /* readCommitted= */ false)
         .thenApply(
             downloaded -> {
-              LogRead read = log.read(offset, 1, true, log.highWatermark());
+              LogRead read = log.read(offset, 1, true, log.logEndOffset());
               boolean isMissing = read.isEmpty();
               read.records().release();
               if (isMissing) {
@@ -234,7 +234,7 @@ public final class DeadLetterQueue {
       Set<Long> wanted,
       long recordBytesMax,
       DecompressedBytes decompressed) {
-    LogRead read = log.read(offset, 1, true, log.highWatermark());
+    LogRead read = log.read(offset, 1, true, log.logEndOffset());
     if (read.isEmpty() && offset < log.localLogStartOffset()) {
       return null;
     }

@@ -73,7 +73,7 @@ final class DeadLetterSender {
 
   /** There may be dead letters. */
   void send() {
-    if (!next.get().isEmpty() && isSending.compareAndSet(false, true)) {
+    if (!isSending.get() && !next.get().isEmpty() && isSending.compareAndSet(false, true)) {
       send(RETRY_MS_MIN);
     }
   }

@@ -369,6 +369,7 @@ public final class SharePartition {
       }
     }
     write();
+    deadLetters.send(); // the log may have grown
     return acquired;
   }
 
@@ -639,7 +640,13 @@ public final class SharePartition {
 
   private synchronized List<GivenUpRecord> nextDeadLetters() {
     boolean isValid = failure == null && leads(); // another leader sends them
-    return core != null && isValid ? core.deadLetters(DEAD_LETTERS_MAX) : List.of();
+    return core != null && isValid ? core.deadLetters(DEAD_LETTERS_MAX, logEnd()) : List.of();
+  }
+
+  /** Not the high watermark: that of a new leader may be below records that were delivered. */
+  private long logEnd() {
+    LogView log = partition.view().log();
+    return log == null ? 0 : log.logEndOffset();
   }
 
   private void deadLettersWritten(List<GivenUpRecord> letters) {
@@ -688,7 +695,7 @@ public final class SharePartition {
     stopLoading();
     synchronized (this) {
       isUnused = true;
-      if (core == null || failure != null || !responses.isEmpty() || !core.isIdle()) {
+      if (core == null || failure != null || !responses.isEmpty() || !core.isIdle(logEnd())) {
         return;
       }
       // A request that still has this object tries again and gets another one.

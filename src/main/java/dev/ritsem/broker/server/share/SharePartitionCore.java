@@ -337,8 +337,10 @@ final class SharePartitionCore {
   /**
    * The first records that have to be written to the dead-letter topic. Their state is stored, so
    * that a new leader writes them if this one does not.
+   *
+   * @param logEnd stored state may name offsets from here on; they wait until the log has them
    */
-  List<GivenUpRecord> deadLetters(int max) {
+  List<GivenUpRecord> deadLetters(int max, long logEnd) {
     List<GivenUpRecord> letters = new ArrayList<>();
     if (!mayHaveDeadLetters) {
       return letters;
@@ -349,7 +351,8 @@ final class SharePartitionCore {
       if (range.state == DeliveryState.ARCHIVING && !range.isDirty && !range.isInWrite) {
         // A new leader does not know whether a member rejected the record.
         boolean isRejected = range.isRejected || range.deliveryCount < limits.deliveryCountLimit();
-        for (long next = range.first; next <= range.last && letters.size() < max; next++) {
+        long last = Math.min(range.last, logEnd - 1);
+        for (long next = range.first; next <= last && letters.size() < max; next++) {
           letters.add(new GivenUpRecord(next, range.deliveryCount, isRejected));
         }
       }
@@ -404,11 +407,12 @@ final class SharePartitionCore {
             || records.all().stream().anyMatch(range -> range.isDirty));
   }
 
-  /** Whether no record is held, and all changes are stored. */
-  boolean isIdle() {
+  /** Whether no record of the log is held or waits for its letter, and all changes are stored. */
+  boolean isIdle(long logEnd) {
     return !isWriting
         && !hasWrite()
-        && records.all().stream().noneMatch(range -> range.state.isUnsettled());
+        && records.all().stream()
+            .noneMatch(range -> range.state.isUnsettled() && range.first < logEnd);
   }
 
   /** All changes since the last write. {@link #written} follows, before the next one is taken. */

@@ -34,6 +34,7 @@ public final class SlowLog {
   private final Runnable onRead;
   private boolean isDamaged;
   private int laterEpochs;
+  private long highWatermarkMax = Long.MAX_VALUE;
 
   public SlowLog(Runnable onRead) {
     this.onRead = onRead;
@@ -62,6 +63,11 @@ public final class SlowLog {
   /** From now on, the last batch of each read is corrupt. */
   public void damage() {
     isDamaged = true;
+  }
+
+  /** As after a change of the leader, until its followers have fetched. */
+  public void holdHighWatermarkAt(long offset) {
+    highWatermarkMax = offset;
   }
 
   public void configure(LogConfig config) {
@@ -95,9 +101,18 @@ public final class SlowLog {
 
   private PartitionView view() {
     PartitionView view = led.view();
+    long highWatermark = Math.min(led.log().view().highWatermark(), highWatermarkMax);
     LogView log =
         Replaced.methods(
-            LogView.class, led.log().view(), Map.of("read", this::read, "mayBlock", all -> false));
+            LogView.class,
+            led.log().view(),
+            Map.of(
+                "read",
+                this::read,
+                "mayBlock",
+                all -> false,
+                "highWatermark",
+                all -> highWatermark));
     return new PartitionView(
         view.role(), view.leaderEpoch() + laterEpochs, log, view.config(), ErrorCode.NONE, 0);
   }

@@ -9,6 +9,7 @@ import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.coordinator.CoordinatorLocator;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
+import dev.ritsem.broker.coordinator.share.DeliveryState;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
@@ -63,6 +64,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData.StateBatch;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
@@ -114,6 +116,9 @@ class ShareCostsTest {
 
   /** The dead-letter topic rejects a batch with more records. With 0, it does not respond. */
   private int lettersPerBatchMax;
+
+  /** The state that every share partition loads. */
+  private List<StateBatch> stored = List.of();
 
   private long readMs;
   private int reads;
@@ -195,7 +200,7 @@ class ShareCostsTest {
       unanswered.add(
           () ->
               response.complete(
-                  ReadShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0, 0, 0, List.of())));
+                  ReadShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0, 0, 0, stored)));
     } else {
       response.complete(WriteShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0));
     }
@@ -719,6 +724,48 @@ class ShareCostsTest {
   }
 
   @Test
+  void deadLettersEndWithTheLog() {
+    log.append(Compression.NONE, 1).append(Compression.NONE, 1);
+
+    loadArchivingUpTo(1L << 62);
+
+    assertThat(letterCounts()).containsExactly(2);
+  }
+
+  @Test
+  void deadLettersBeyondTheLogAreWrittenWhenItHasTheirRecords() {
+    lettersPerBatchMax = 500;
+    loadArchivingUpTo(1);
+    assertThat(letters).isEmpty();
+
+    log.append(Compression.NONE, 1).append(Compression.NONE, 1);
+    fetch(request(0, 0));
+    finishWork();
+
+    assertThat(letterCounts()).containsExactly(2);
+  }
+
+  @Test
+  void deadLettersBeyondTheLogDoNotKeepAnUnusedSharePartition() {
+    loadArchivingUpTo(1L << 62);
+
+    shares.unused("g");
+
+    assertThat(shares.all()).isEmpty();
+  }
+
+  @Test
+  void aDeadLetterHasItsRecordWhileTheHighWatermarkLags() {
+    log.append(Compression.NONE, 7).holdHighWatermarkAt(0);
+    configure("errors.deadletterqueue.copy.record.enable", "true");
+
+    loadArchivingUpTo(0);
+
+    assertThat(RecordIterator.toList(RecordBatch.at(letters.get(0), 0)).get(0).value())
+        .isEqualTo(ByteBuffer.allocate(7));
+  }
+
+  @Test
   void aWaitingFetchEndsIfItsSessionHasGrown() {
     IntStream.range(0, 3).forEach(i -> share("g", i, "mallory"));
     finishWork();
@@ -949,6 +996,18 @@ class ShareCostsTest {
     var unused =
         memory.transients().background().run("mallory", 20 << 20, Runnable::run, turn -> end);
     return end;
+  }
+
+  private void loadArchivingUpTo(long lastOffset) {
+    configure("errors.deadletterqueue.topic.name", "dlq.t");
+    stored =
+        List.of(
+            new StateBatch()
+                .setLastOffset(lastOffset)
+                .setDeliveryState(DeliveryState.ARCHIVING.number())
+                .setDeliveryCount((short) 1));
+    share("g", 0, "mallory");
+    finishWork();
   }
 
   private void rejectUpTo(long lastOffset) {

@@ -282,14 +282,14 @@ class SharePartitionCoreTest {
             List.of());
     acquire(buried, "a", 0, Log.of(0, 0));
     buried.acknowledge("a", List.of(all(0, 0, AcknowledgeType.REJECT)), 0);
-    assertThat(buried.deadLetters(10)).isEmpty();
+    assertThat(buried.deadLetters(10, 1)).isEmpty();
     assertThat(buried.takeWrite().batches())
         .containsExactly(new StateBatch(0, 0, DeliveryState.ARCHIVING, (short) 1));
     buried.written(/* isStored= */ true);
 
-    List<GivenUpRecord> letters = buried.deadLetters(10);
+    List<GivenUpRecord> letters = buried.deadLetters(10, 1);
     assertThat(letters).containsExactly(new GivenUpRecord(0, (short) 1, /* isRejected= */ true));
-    assertThat(buried.isIdle()).isFalse();
+    assertThat(buried.isIdle(1)).isFalse();
     buried.archive(letters);
     assertThat(buried.takeWrite().startOffset()).isEqualTo(1);
   }

@@ -217,7 +217,7 @@ final class ShareSimulation {
 
     void sendDeadLetters() {
       core.archive(sentLetters);
-      sentLetters = core.deadLetters(1 + random.nextInt(20));
+      sentLetters = core.deadLetters(1 + random.nextInt(20), Long.MAX_VALUE);
       if (mutation != ShareMutation.ARCHIVE_AT_ONCE) {
         sentLetters.forEach(letter -> deadLetters.add(letter.offset()));
       }

@@ -138,7 +138,7 @@ final class Acquisition {
 
   private void take(InFlightRange range) {
     records.hold(range, request.memberId());
-    range.deliveryCount++;
+    range.deliveryCount = (short) Math.min(range.deliveryCount + 1, Short.MAX_VALUE);
     range.lockedUntilMs = nowMs + limits.lockDurationMs();
     count += range.size();
     addAcquired(range);

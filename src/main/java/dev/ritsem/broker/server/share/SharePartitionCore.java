@@ -66,15 +66,17 @@ final class SharePartitionCore {
     this.limits = limits;
     this.keyOrder = limits.isOrderedByKey() ? new KeyOrder(startOffset) : null;
     this.isStartDirty = stored.startOffset() != startOffset;
-    for (StateBatch batch : stored.batches()) {
-      if (batch.lastOffset() >= startOffset) {
-        records.add(
-            new InFlightRange(
-                Math.max(batch.firstOffset(), startOffset),
-                batch.lastOffset(),
-                batch.state(),
-                batch.deliveryCount()));
-      }
+    stored.batches().forEach(this::load);
+  }
+
+  /** The coordinator also stores what no leader writes: a lock, or a range whose end overflows. */
+  private void load(StateBatch batch) {
+    long first = Math.max(batch.firstOffset(), records.startOffset());
+    long last = Math.min(batch.lastOffset(), Long.MAX_VALUE - 1);
+    DeliveryState state =
+        batch.state() == DeliveryState.ACQUIRED ? DeliveryState.AVAILABLE : batch.state();
+    if (first <= last) {
+      records.add(new InFlightRange(first, last, state, batch.deliveryCount()));
     }
   }
 

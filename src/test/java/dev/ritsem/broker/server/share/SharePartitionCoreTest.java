@@ -197,6 +197,36 @@ class SharePartitionCoreTest {
   }
 
   @Test
+  void recordsThatAreStoredAsAcquiredAreAvailable() {
+    SharePartitionCore loaded =
+        core(LIMITS, List.of(new StateBatch(0, 4, DeliveryState.ACQUIRED, (short) 1)));
+
+    assertThat(loaded.releaseExpired(LOCK_MS)).isZero();
+    assertThat(acquire(loaded, "a", 0, Log.of(0, 4)))
+        .containsExactly(new AcquiredRange(0, 4, (short) 2));
+  }
+
+  @Test
+  void aStoredRangeUpToTheLargestOffsetDoesNotOverflow() {
+    SharePartitionCore loaded =
+        core(LIMITS, List.of(new StateBatch(0, Long.MAX_VALUE, DeliveryState.ARCHIVED, (short) 1)));
+
+    assertThat(loaded.inFlightCount()).isPositive();
+    assertThat(loaded.nextFetchOffset()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void theLargestDeliveryCountDoesNotOverflow() {
+    SharePartitionCore loaded =
+        core(LIMITS, List.of(new StateBatch(0, 0, DeliveryState.AVAILABLE, Short.MAX_VALUE)));
+
+    assertThat(acquire(loaded, "a", 0, Log.of(0, 0)))
+        .containsExactly(new AcquiredRange(0, 0, Short.MAX_VALUE));
+    loaded.releaseAll("a");
+    assertThat(loaded.takeWrite().startOffset()).isEqualTo(1);
+  }
+
+  @Test
   void aStartThatWasDecidedNowIsStoredAtOnce() {
     ShareState undecided = new ShareState(1, 1, ShareState.NO_OFFSET, 0, List.of());
     SharePartitionCore fresh = new SharePartitionCore(undecided, 42, LIMITS);

@@ -362,12 +362,17 @@ final class SharePartitionCore {
     return letters;
   }
 
-  /** Dead letters have been written. */
+  /** Dead letters have been written, in order. Consecutive ones do not split their range. */
   void archive(List<GivenUpRecord> letters) {
-    for (GivenUpRecord letter : letters) {
-      records
-          .within(letter.offset(), letter.offset())
-          .forEach(range -> settle(range, DeliveryState.ARCHIVED));
+    int first = 0;
+    for (int i = 0; i < letters.size(); i++) {
+      long last = letters.get(i).offset();
+      if (i + 1 == letters.size() || letters.get(i + 1).offset() != last + 1) {
+        records
+            .within(letters.get(first).offset(), last)
+            .forEach(range -> settle(range, DeliveryState.ARCHIVED));
+        first = i + 1;
+      }
     }
   }
 

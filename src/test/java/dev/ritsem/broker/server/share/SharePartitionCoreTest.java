@@ -324,6 +324,26 @@ class SharePartitionCoreTest {
     assertThat(buried.takeWrite().startOffset()).isEqualTo(1);
   }
 
+  /** Letters go on while a write of the state is slow. */
+  @Test
+  void consecutiveDeadLettersAreArchivedAsOneRange() {
+    SharePartitionCore buried =
+        core(
+            LIMITS,
+            List.of(
+                new StateBatch(1, 300, DeliveryState.ARCHIVING, (short) 1),
+                new StateBatch(301, 301, DeliveryState.AVAILABLE, (short) 1),
+                new StateBatch(302, 999, DeliveryState.ARCHIVING, (short) 1)));
+
+    buried.archive(buried.deadLetters(500, 1_000));
+
+    assertThat(buried.inFlight().size()).isEqualTo(4);
+    assertThat(buried.takeWrite().batches())
+        .containsExactly(
+            new StateBatch(1, 300, DeliveryState.ARCHIVED, (short) 1),
+            new StateBatch(302, 501, DeliveryState.ARCHIVED, (short) 1));
+  }
+
   @Test
   void theDeletedPartOfAHeldBatchIsNotReleased() {
     acquire("a", 0, Log.of(0, 3));

@@ -27,7 +27,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -203,7 +205,8 @@ public final class DeadLetterQueue {
     LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
     Map<Long, Copy> copies = new HashMap<>();
     Map<Long, Copy> read = new HashMap<>();
-    Set<Long> wanted = letters.stream().map(GivenUpRecord::offset).collect(Collectors.toSet());
+    NavigableSet<Long> wanted =
+        letters.stream().map(GivenUpRecord::offset).collect(Collectors.toCollection(TreeSet::new));
     DecompressedBytes decompressed = new DecompressedBytes();
     TimeSlice time = new TimeSlice(clock, READING_NANOS_MAX);
     long bytes = 0;
@@ -231,7 +234,7 @@ public final class DeadLetterQueue {
   private static @Nullable Map<Long, Copy> wantedAt(
       LogView log,
       long offset,
-      Set<Long> wanted,
+      NavigableSet<Long> wanted,
       long recordBytesMax,
       DecompressedBytes decompressed) {
     LogRead read = log.read(offset, 1, true, log.logEndOffset());
@@ -242,9 +245,13 @@ public final class DeadLetterQueue {
     try {
       for (var batch : IntactBatches.in(read.records().toByteBuffer())) {
         try (RecordIterator all = RecordIterator.bounded(batch)) {
+          all.skipTowards(offset);
+          long last = Objects.requireNonNullElse(wanted.lower(batch.nextOffset()), offset);
           long bytes = 0;
-          while (all.hasNext() && bytes <= COPY_BYTES_MAX) {
+          long next = offset;
+          while (all.hasNext() && next <= last && bytes <= COPY_BYTES_MAX) {
             LogRecord record = all.next();
+            next = record.offset() + 1;
             if (record.offset() >= offset && wanted.contains(record.offset())) {
               boolean isTooLarge = all.isCut() || Copy.of(record).bytes() > recordBytesMax;
               records.put(

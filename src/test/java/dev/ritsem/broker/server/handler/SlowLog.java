@@ -46,8 +46,15 @@ public final class SlowLog {
   }
 
   public SlowLog append(Compression codec, int valueBytes, long timestampMs) {
+    return append(codec, List.of(valueBytes), timestampMs);
+  }
+
+  /** Appends a batch with a record for each size of a value. */
+  public SlowLog append(Compression codec, List<Integer> valueSizes, long timestampMs) {
     try (BatchBuilder batch = new BatchBuilder(codec)) {
-      batch.append(timestampMs, ByteBuffer.allocate(1), ByteBuffer.allocate(valueBytes), List.of());
+      for (int bytes : valueSizes) {
+        batch.append(timestampMs, ByteBuffer.allocate(1), ByteBuffer.allocate(bytes), List.of());
+      }
       ValidatedBatches batches =
           BatchValidator.validate(batch.build(), BatchRules.INTERNAL, 0, Origin.CLIENT);
       led.append(

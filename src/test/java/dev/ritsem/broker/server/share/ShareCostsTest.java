@@ -662,6 +662,17 @@ class ShareCostsTest {
   }
 
   @Test
+  void aBatchIsNotInflatedBehindItsLastDeadLetter() {
+    IntStream.range(0, 4)
+        .forEach(i -> log.append(Compression.ZSTD, List.of(1, INFLATED_BYTES), -1));
+    configure("errors.deadletterqueue.copy.record.enable", "true");
+
+    loadArchiving(LongStream.of(0, 2, 4, 6).mapToObj(at -> archiving(at, at)).toList());
+
+    assertThat(letterCounts()).containsExactly(4);
+  }
+
+  @Test
   void aBatchOfDeadLettersEndsWhenItsReadingIsSlow() {
     IntStream.range(0, 6).forEach(i -> log.append(Compression.GZIP, 1));
     readMs = 60;
@@ -999,15 +1010,22 @@ class ShareCostsTest {
   }
 
   private void loadArchivingUpTo(long lastOffset) {
+    loadArchiving(List.of(archiving(0, lastOffset)));
+  }
+
+  private void loadArchiving(List<StateBatch> batches) {
     configure("errors.deadletterqueue.topic.name", "dlq.t");
-    stored =
-        List.of(
-            new StateBatch()
-                .setLastOffset(lastOffset)
-                .setDeliveryState(DeliveryState.ARCHIVING.number())
-                .setDeliveryCount((short) 1));
+    stored = batches;
     share("g", 0, "mallory");
     finishWork();
+  }
+
+  private static StateBatch archiving(long firstOffset, long lastOffset) {
+    return new StateBatch()
+        .setFirstOffset(firstOffset)
+        .setLastOffset(lastOffset)
+        .setDeliveryState(DeliveryState.ARCHIVING.number())
+        .setDeliveryCount((short) 1);
   }
 
   private void rejectUpTo(long lastOffset) {

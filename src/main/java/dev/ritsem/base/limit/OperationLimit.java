@@ -21,6 +21,8 @@ public enum OperationLimit {
   ZSTD_WINDOW(8),
   /** The pool of socket buffers. It is direct memory, which the launcher limits by the heap. */
   POOLED_BUFFERS(4),
+  /** The frames without TLS that the inter-node port collects, for each kind of connection. */
+  REMOTING_FRAMES(32),
   /** A batch that is compressed again. */
   REWRITTEN_BATCH(16),
   /** The buffers of all event loops that are too small for {@link PeakMemory}. */

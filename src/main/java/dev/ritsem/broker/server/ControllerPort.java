@@ -1,6 +1,7 @@
 package dev.ritsem.broker.server;
 
 import dev.ritsem.base.concurrent.FairPlaces;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.transport.ClientNetwork;
@@ -8,6 +9,7 @@ import dev.ritsem.wire.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -19,7 +21,10 @@ import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -60,8 +65,11 @@ public final class ControllerPort {
   private final FairPlaces toRemoting = new FairPlaces(PASSING_MAX, PASSING_OF_ADDRESS_MAX);
   private final FairPlaces toLoops = new FairPlaces(PASSING_MAX, PASSING_OF_ADDRESS_MAX);
 
-  /** Used only by the port's event loop. */
+  /** Used only by the port's event loop, like the next two. */
   private final FloodingAddresses flooding;
+
+  private final RemotingRooms rooms;
+  private final Map<String, RemotingStream> streamsByHeader = new HashMap<>();
 
   private volatile @Nullable InetSocketAddress address;
   private volatile @Nullable InetSocketAddress remoting;
@@ -71,6 +79,15 @@ public final class ControllerPort {
     this.loops = loops;
     this.waitLimit = waitLimit;
     this.flooding = new FloodingAddresses(clock);
+    this.rooms = new RemotingRooms(OperationLimit.REMOTING_FRAMES.bytes(), clock);
+    for (String header : RemotingStream.HEADERS) {
+      streamsByHeader.put(header, new RemotingStream(header, loops.aside(), this::dialRemoting));
+    }
+  }
+
+  private ChannelFuture dialRemoting(ChannelHandler handler) {
+    return RemotingRelay.dial(
+        loops.aside(), loops.allocator(), handler, Objects.requireNonNull(remoting), waitLimit);
   }
 
   /**
@@ -163,11 +180,30 @@ public final class ControllerPort {
       // A TLS hello without our protocol fails in Akka, which tells the peer why.
       if (peer == FirstBytes.CLIENT && clients.hasControllerListener()) {
         waitForTurn(toLoops, this::moveToLoops);
-      } else if (target != null) {
+      } else if (target == null) {
+        close();
+      } else if (FirstBytes.isTls(received)) {
         waitForTurn(toRemoting, () -> relay(target));
       } else {
-        close();
+        joinStream();
       }
+    }
+
+    /** Needs no turn, because remoting gets no connection for it. */
+    private void joinStream() {
+      RemotingStream stream =
+          streamsByHeader.get(
+              received.readString(RemotingStream.HEADER_BYTES, StandardCharsets.US_ASCII));
+      if (stream == null) {
+        close();
+        return;
+      }
+      received.retain();
+      channel
+          .pipeline()
+          .remove(this)
+          .addLast(new RemotingFrames(channel, client, stream, rooms))
+          .fireChannelRead(received);
     }
 
     private void waitForTurn(FairPlaces turns, Supplier<Future<?>> passage) {

@@ -3,13 +3,16 @@ package dev.ritsem.broker.server;
 import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -27,7 +30,8 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Connects an accepted channel to an address, in both directions, until either side closes.
+   * Connects an accepted channel with TLS to an address, in both directions, until either side
+   * closes.
    *
    * @param accepted does not read at the moment
    * @param received what it has read before
@@ -40,25 +44,14 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
       InetSocketAddress target,
       Duration timeout) {
     ChannelFuture dialling =
-        new Bootstrap()
-            .group(accepted.eventLoop())
-            .channel(NioSocketChannel.class)
-            .option(ChannelOption.ALLOCATOR, accepted.alloc())
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
-            .handler(new RemotingRelay(accepted))
-            .connect(target);
+        dial(accepted.eventLoop(), accepted.alloc(), new RemotingRelay(accepted), target, timeout);
     Channel dialled = dialling.channel();
     return dialling.addListener(
         result -> {
           if (result.isSuccess() && accepted.isActive()) {
-            if (FirstBytes.isTls(received)) {
-              dialled
-                  .write(RelayHeader.of(client))
-                  .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-            } else {
-              accepted.pipeline().addLast(new RemotingFrames());
-            }
+            dialled
+                .write(RelayHeader.of(client))
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
             accepted.pipeline().addLast(new RemotingRelay(dialled)).fireChannelRead(received);
             accepted.config().setAutoRead(true);
           } else {
@@ -67,6 +60,22 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
             closeWhenWritten(dialled);
           }
         });
+  }
+
+  static ChannelFuture dial(
+      EventLoop loop,
+      ByteBufAllocator allocator,
+      ChannelHandler handler,
+      InetSocketAddress target,
+      Duration timeout) {
+    return new Bootstrap()
+        .group(loop)
+        .channel(NioSocketChannel.class)
+        .option(ChannelOption.ALLOCATOR, allocator)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
+        .handler(handler)
+        .connect(target);
   }
 
   @Override

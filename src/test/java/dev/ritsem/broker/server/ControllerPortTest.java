@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 
 /** Connections that arrive faster than remoting, or the event loops, can take them. */
 class ControllerPortTest {
-  private static final String NODE = "AKKA1";
+  private static final String HELLO = "\026\0\0\0\20" + FirstBytes.NODE_PROTOCOL;
+  private static final String NODE = HELLO + "1";
+  private static final String OTHER_NODE = HELLO + "2";
   private static final String CLIENT = "\0\0\0\100\0";
   private static final int FLOOD = 400;
 
@@ -77,10 +79,10 @@ class ControllerPortTest {
     List<SocketChannel> flood = connect(FLOOD, "127.0.0.1", NODE);
     await(() -> countOpen(flood) <= OPEN_MAX);
 
-    connect(1, "127.0.0.2", "AKKA2");
+    connect(1, "127.0.0.2", OTHER_NODE);
 
     int ahead = 0;
-    while (!acceptAtRemoting().equals("AKKA2")) {
+    while (!acceptAtRemoting().equals(OTHER_NODE)) {
       ahead++;
     }
     assertThat(ahead).isLessThan(ControllerPort.WAITING_MAX / 2);
@@ -120,8 +122,8 @@ class ControllerPortTest {
     connect(10, "127.0.0.1", NODE);
 
     for (int i = 0; i < 10; i++) {
-      connect(1, "127.0.0.2", "AKKA2");
-      assertThat(acceptAtRemoting()).isEqualTo("AKKA2");
+      connect(1, "127.0.0.2", OTHER_NODE);
+      assertThat(acceptAtRemoting()).isEqualTo(OTHER_NODE);
     }
   }
 
@@ -139,10 +141,31 @@ class ControllerPortTest {
     }
   }
 
+  @Test
+  void remotingGetsNoIncompleteFrameWithoutTlsAndNoFurtherConnection() throws IOException {
+    connect(1, "127.0.0.1", "AKKA\2\11\0\0\0cut");
+    connect(2, "127.0.0.1", "AKKA\2\1\0\0\0a");
+
+    try (Socket link = remoting.accept()) {
+      link.setSoTimeout(10_000);
+      assertThat(link.getInputStream().readNBytes(15))
+          .asString(US_ASCII)
+          .isEqualTo("AKKA\2\1\0\0\0a\1\0\0\0a");
+    }
+  }
+
+  @Test
+  void aStreamThatNodesDoNotUseIsClosed() throws IOException {
+    List<SocketChannel> large = connect(1, "127.0.0.1", "AKKA\3");
+
+    await(() -> countOpen(large) == 0);
+  }
+
   private String acceptAtRemoting() throws IOException {
     Socket relayed = remoting.accept();
     sockets.add(relayed);
     relayed.setSoTimeout(10_000);
+    relayed.getInputStream().skipNBytes(RelayHeader.BYTES);
     return new String(relayed.getInputStream().readNBytes(NODE.length()), US_ASCII);
   }
 

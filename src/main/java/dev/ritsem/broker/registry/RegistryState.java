@@ -137,10 +137,11 @@ public record RegistryState(
     }
     if (event instanceof SubjectDeleted deleted) {
       RegistryState state = this;
-      for (SchemaVersion version : versionsOf(deleted.subject())) {
-        if (version.version() <= deleted.lastVersion() && !version.deleted()) {
-          state = state.put(version.asDeleted());
+      for (SchemaVersion version : subjectOrNew(deleted.subject()).liveVersions()) {
+        if (version.version() > deleted.lastVersion()) {
+          break;
         }
+        state = state.put(version.asDeleted());
       }
       return state;
     }
@@ -149,8 +150,8 @@ public record RegistryState(
     }
     if (event instanceof SubjectCleared cleared) {
       RegistryState state = this;
-      for (SchemaVersion version : versionsOf(cleared.subject())) {
-        state = version.deleted() ? state.without(version) : state;
+      for (SchemaVersion version : subjectOrNew(cleared.subject()).deletedVersions()) {
+        state = state.without(version);
       }
       return state;
     }
@@ -204,9 +205,9 @@ public record RegistryState(
                 : 0);
   }
 
-  private List<SchemaVersion> versionsOf(String subject) {
-    Subject found = subjects.get(subject);
-    return found == null ? List.of() : found.all();
+  private Subject subjectOrNew(String name) {
+    Subject found = subjects.get(name);
+    return found == null ? Subject.withoutVersions(name) : found;
   }
 
   private RegistryState with(SettingKind kind, String subject, @Nullable Setting setting) {
@@ -237,12 +238,8 @@ public record RegistryState(
         known != null && known.content().equals(added.content())
             ? added.with(known.content())
             : added;
-    Subject subject = base.subjects.get(added.subject());
-    PersistentMap<Integer, SchemaVersion> versions =
-        (subject == null ? PersistentMap.<Integer, SchemaVersion>empty() : subject.versions())
-            .put(added.version(), shared);
     return new RegistryState(
-        base.subjects.put(added.subject(), new Subject(added.subject(), versions)),
+        base.subjects.put(added.subject(), base.subjectOrNew(added.subject()).with(shared)),
         base.contexts.put(context, ids.add(shared)),
         configs,
         modes,
@@ -256,14 +253,14 @@ public record RegistryState(
     if (subject == null) {
       return this;
     }
-    PersistentMap<Integer, SchemaVersion> versions = subject.versions().remove(removed.version());
+    Subject rest = subject.without(removed.version());
     String context = SubjectName.of(removed.subject()).context();
     SchemaIds ids = ids(context).remove(removed);
     SchemaIds.Registered others = ids.byId().get(removed.id());
     return new RegistryState(
-        versions.size() == 0
+        rest.versions().size() == 0
             ? subjects.remove(removed.subject())
-            : subjects.put(removed.subject(), new Subject(removed.subject(), versions)),
+            : subjects.put(removed.subject(), rest),
         contexts.put(context, ids),
         configs,
         modes,

@@ -57,7 +57,7 @@ public record SchemaContent(
 
   /** An estimate of the memory that this takes. */
   long sizeInBytes() {
-    return 2L * text.length()
+    return 2L * (type.length() + text.length())
         + references.stream()
             .mapToLong(one -> 2L * (one.name().length() + one.subject().length()) + REFERENCE_BYTES)
             .sum()

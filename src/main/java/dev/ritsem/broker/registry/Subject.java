@@ -5,15 +5,39 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The versions of a subject. Immutable.
+ * The versions of a subject. Immutable. Live and deleted ones are also kept apart, so that deleting
+ * costs only as much as it changes.
  *
  * @param name with its context
- * @param versions by number; at least one
+ * @param versions by number; a registry keeps no subject without any
  */
-record Subject(String name, PersistentMap<Integer, SchemaVersion> versions) {
+record Subject(
+    String name,
+    PersistentMap<Integer, SchemaVersion> versions,
+    PersistentMap<Integer, SchemaVersion> liveVersions,
+    PersistentMap<Integer, SchemaVersion> deletedVersions) {
+  static Subject withoutVersions(String name) {
+    return new Subject(name, PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
+  }
+
+  /** With a version whose number is new. */
+  Subject with(SchemaVersion added) {
+    int number = added.version();
+    return new Subject(
+        name,
+        versions.put(number, added),
+        added.deleted() ? liveVersions : liveVersions.put(number, added),
+        added.deleted() ? deletedVersions.put(number, added) : deletedVersions);
+  }
+
+  Subject without(int number) {
+    return new Subject(
+        name, versions.remove(number), liveVersions.remove(number), deletedVersions.remove(number));
+  }
+
   /** The versions in order, without deleted ones. */
   List<SchemaVersion> live() {
-    return versions.values().stream().filter(one -> !one.deleted()).toList();
+    return List.copyOf(liveVersions.values());
   }
 
   /** The versions in order. */
@@ -22,13 +46,12 @@ record Subject(String name, PersistentMap<Integer, SchemaVersion> versions) {
   }
 
   boolean isDeleted() {
-    return versions.values().stream().allMatch(SchemaVersion::deleted);
+    return liveVersions.size() == 0;
   }
 
   Optional<SchemaVersion> latest(boolean withDeleted) {
-    return versions.values().stream()
-        .filter(one -> withDeleted || !one.deleted())
-        .reduce((before, after) -> after);
+    return (withDeleted ? versions : liveVersions)
+        .values().stream().reduce((before, after) -> after);
   }
 
   int highest() {

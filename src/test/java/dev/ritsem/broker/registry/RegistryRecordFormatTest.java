@@ -6,8 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
+import dev.ritsem.broker.registry.RegistryEvent.SubjectCleared;
+import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
+import dev.ritsem.testing.RetainedHeap;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads topics that other registries have written. */
 class RegistryRecordFormatTest {
@@ -146,6 +152,65 @@ class RegistryRecordFormatTest {
 
     assertThat(uncorrected).isGreaterThan(100L * RIDE.length());
     assertThat(registry.state().sizeInBytes()).isLessThan(uncorrected / 50);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SCHEMA | 'id':N,'schema':'LONG'
+          SCHEMA | 'id':N,'schema':'','schemaType':'LONG'
+          SCHEMA | 'id':N,'schema':'','subject':'LONG'
+          SCHEMA | 'id':N,'schema':'','md5':'LONG'
+          SCHEMA | 'id':N,'schema':'','references':[{'name':'LONG'}]
+          SCHEMA | 'id':N,'schema':'','references':[{'subject':'LONG'}]
+          SCHEMA | 'id':N,'schema':'','metadata':{'a':'LONG'}
+          SCHEMA | 'id':N,'schema':'','ruleSet':{'a':'LONG'}
+          SCHEMA | 'id':N,'schema':'','unknown':'LONG'
+          SCHEMA | 'id':N,'schema':'','LONG':1
+          SCHEMA | 'id':1,'schema':'','schemaType':'NLONG'
+          CONFIG | 'compatibilityLevel':'LONG'
+          CONFIG | 'LONG':1
+          MODE   | 'mode':'LONG'
+          NOOP   | 'lastIds':{'NLONG':1}
+          """,
+      quoteCharacter = '"')
+  void everyTextOfARecordIsCharged(String type, String fields) {
+    long empty = RetainedHeap.of(registry.state());
+    for (int i = 1; i <= 20; i++) {
+      registry.append(
+          "{\"keytype\":\"%s\",\"subject\":\"s%s\",\"version\":1}".formatted(type, i),
+          ("{" + fields + "}")
+              .replace("LONG", "x".repeat(20_000))
+              .replace("N", Integer.toString(i))
+              .replace('\'', '"'));
+    }
+
+    RegistryState state = registry.replayed();
+    assertThat(state.isEmpty()).isFalse();
+    assertThat(RetainedHeap.of(state) - empty).isLessThan(2 * state.sizeInBytes());
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aDeletionThatChangesNothingDoesNotGoThroughTheVersions() {
+    RegistryRecordFormat format = new RegistryRecordFormat(SystemClock.INSTANCE);
+    RegistryState state = RegistryState.EMPTY;
+    for (int version = 1; version <= 20_000; version++) {
+      state = state.with(event(format, version, "x"));
+    }
+
+    for (int i = 0; i < 300_000; i++) {
+      state = state.with(new SubjectCleared("a"));
+    }
+    for (int i = 0; i < 300_000; i++) {
+      state = state.with(new SubjectDeleted("a", 10_000));
+    }
+
+    assertThat(Objects.requireNonNull(state.subject("a")).live()).hasSize(10_000);
+    assertThat(Objects.requireNonNull(state.with(new SubjectCleared("a")).subject("a")).all())
+        .hasSize(10_000);
   }
 
   @Test

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * so it may briefly hold a hash for as many keys as its partition ever had, and the past peaks of
  * several partitions need not fit into the heap together. So one large log is loaded at a time, and
  * one small log beside it, which need not wait for the history that another user has written. The
- * kinds of coordinators take turns.
+ * kinds of coordinators take turns. The schemas are loaded beside both: clients may write and
+ * compress their log, so its size says nothing about the time, and its load keeps no hashes.
  *
  * <p>So do the accounts whose requests need a partition. A load waits in the line of each of them
  * too, and runs in the turn that comes first. An account therefore does not wait for all the
@@ -26,6 +27,7 @@ public final class CoordinatorLoads {
 
   private final FairExecutor small;
   private final FairExecutor large;
+  private final FairExecutor schemas;
 
   /** Logs of about the same size wait for each other, and take turns with other sizes. */
   private record Line(MemoryUse use, long powerOfTwo) {}
@@ -33,10 +35,14 @@ public final class CoordinatorLoads {
   public CoordinatorLoads(Executor blockingIo) {
     this.small = FairExecutor.inOrder(blockingIo, 1);
     this.large = FairExecutor.inOrder(blockingIo, 1);
+    this.schemas = FairExecutor.inOrder(blockingIo, 1);
   }
 
   /** The executors for the loads of one kind, by the size of the log in bytes. */
   public LongFunction<LoadTurn> of(MemoryUse use) {
+    if (use == MemoryUse.SCHEMAS) {
+      return bytes -> new WaitingLoad(schemas, use);
+    }
     return bytes ->
         bytes <= SMALL_LOG_BYTES
             ? new WaitingLoad(small, use)

@@ -45,6 +45,22 @@ class CoordinatorLoadsTest {
     assertThat(loaded).containsExactly("groups-0", "transactions-0", "groups-1");
   }
 
+  /** Clients write that log, so its size says nothing about how long it takes. */
+  @Test
+  void noLoadWaitsForThatOfTheSchemas() {
+    for (long bytes : List.of(LARGE - 1, LARGE)) {
+      CoordinatorLoads fresh = new CoordinatorLoads(running::add);
+      fresh.of(MemoryUse.SCHEMAS).apply(bytes).execute(() -> loaded.add("schemas"));
+      running.clear(); // It never ends.
+      fresh.of(MemoryUse.GROUPS).apply(bytes).execute(() -> loaded.add("groups"));
+      while (!running.isEmpty()) {
+        running.remove().run();
+      }
+    }
+
+    assertThat(loaded).containsExactly("groups", "groups");
+  }
+
   @Test
   void anAccountWaitsForOneLoadOfEachOtherLineAndEveryLoadRunsOnce() {
     for (long bytes : List.of(LARGE - 1, LARGE)) {

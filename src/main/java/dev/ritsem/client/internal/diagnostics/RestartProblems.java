@@ -38,7 +38,7 @@ final class RestartProblems {
             counts(restarts).entrySet().stream()
                 .map(one -> one.getKey() + " " + HealthRules.count(one.getValue(), "time"))
                 .toList(),
-            "This is a bug. Please report it, with the errors in the node's log"));
+            "Read the errors in the node's log. Unless they name a limit, this is a bug: please report it"));
   }
 
   private static Map<String, Integer> counts(List<Restart> restarts) {

@@ -3,6 +3,7 @@ package dev.ritsem.wire.schema;
 import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.PeakMemory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -29,8 +30,11 @@ final class AvroComparison {
   /** A name in {@link #branches}, without its characters. */
   private static final int BRANCH_BYTES = 170;
 
-  /** The symbols and aliases that count as one step. */
-  private static final int NAMES_PER_STEP = 16;
+  /** So many characters of names count as one step: they are hashed and compared at each visit. */
+  private static final int CHARACTERS_PER_STEP = 1_024;
+
+  /** What a symbol or an alias counts in addition to its length. */
+  private static final int CHARACTERS_PER_NAME = 64;
 
   /** Each level takes some of the thread's stack. */
   private static final int DEPTH_MAX = 200;
@@ -68,6 +72,7 @@ final class AvroComparison {
 
   private final SchemaMemory memory;
   private int steps;
+  private long characters;
   private int depth;
 
   private AvroComparison(PeakMemory peak) {
@@ -87,7 +92,7 @@ final class AvroComparison {
 
   private boolean canRead(Schema reader, Schema writer, ValuePlace place) {
     HeapGuard.checkpoint();
-    if (++steps > STEPS_MAX || depth >= DEPTH_MAX) {
+    if (++steps + characters / CHARACTERS_PER_STEP > STEPS_MAX || depth >= DEPTH_MAX) {
       throw new SchemaLimitException(
           String.format(
               Locale.ROOT,
@@ -181,7 +186,7 @@ final class AvroComparison {
 
   private boolean canReadNamed(Schema reader, Schema writer, ValuePlace place) {
     Set<String> names = names(reader);
-    steps += names.size() / NAMES_PER_STEP;
+    count(names);
     if (!names.contains(writer.getName()) && !names.contains(FULL + writer.getFullName())) {
       return problem(place, "changed from %s to %s".formatted(name(writer), name(reader)));
     }
@@ -201,7 +206,8 @@ final class AvroComparison {
   }
 
   private boolean canReadSymbols(Schema reader, Schema writer, ValuePlace place) {
-    steps += (reader.getEnumSymbols().size() + writer.getEnumSymbols().size()) / NAMES_PER_STEP;
+    count(reader.getEnumSymbols());
+    count(writer.getEnumSymbols());
     Set<String> missing = new LinkedHashSet<>(writer.getEnumSymbols());
     new HashSet<>(reader.getEnumSymbols()).forEach(missing::remove);
     return missing.isEmpty()
@@ -225,7 +231,8 @@ final class AvroComparison {
     readable.add(new Entry(ofReader, writer));
     boolean canRead = true;
     for (Field field : reader.getFields()) {
-      steps += field.aliases().size() / NAMES_PER_STEP;
+      characters += field.name().length();
+      count(field.aliases());
       Field written = written(field, writer);
       if (written != null) {
         canRead &= canRead(field.schema(), written.schema(), place.inside(field.name()));
@@ -241,6 +248,10 @@ final class AvroComparison {
       ofReader.put(writer, false);
     }
     return canRead;
+  }
+
+  private void count(Collection<String> names) {
+    names.forEach(name -> characters += CHARACTERS_PER_NAME + name.length());
   }
 
   /** The field of the writer by the name or an alias of the reader's; null if there is none. */

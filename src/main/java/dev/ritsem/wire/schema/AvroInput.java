@@ -48,8 +48,8 @@ final class AvroInput {
 
   private static final int CHECKS_PER_CHECKPOINT = 1_000;
 
-  /** The deepest nesting of records. The default of a field can contain its record, without end. */
-  private static final int DEPTH_MAX = 200;
+  /** Levels of all types. The default of a field can contain its record, without end. */
+  private static final int DEPTH_MAX = 500;
 
   /** More digits take too long to compute. */
   private static final int SCALE_MAX = 1_000;
@@ -88,6 +88,9 @@ final class AvroInput {
       throw new IOException(
           "%s must be %s, but is %s".formatted(place, schema.getType().getName(), cut(value)));
     }
+    if (++depth > DEPTH_MAX) {
+      throw new IOException("the value is nested more than %s levels deep".formatted(DEPTH_MAX));
+    }
     switch (schema.getType()) {
       case NULL -> {
         // It has no bytes.
@@ -113,6 +116,7 @@ final class AvroInput {
       case MAP -> map(schema.getValueType(), value, place);
       case RECORD -> record(schema, value, place);
     }
+    depth--;
   }
 
   /** Whether a value may be of this type, without a look at its parts. */
@@ -279,9 +283,6 @@ final class AvroInput {
         throw new IOException("%s has no field %s".formatted(place, name));
       }
     }
-    if (++depth > DEPTH_MAX) {
-      throw new IOException("the value is nested more than %s levels deep".formatted(DEPTH_MAX));
-    }
     for (Schema.Field field : schema.getFields()) {
       JsonNode given = value.get(field.name());
       if (given == null && !field.hasDefaultValue()) {
@@ -292,7 +293,6 @@ final class AvroInput {
           given == null ? defaultOf(field) : given,
           below(place, ".", field.name()));
     }
-    depth--;
   }
 
   /** Every level holds its place, so a long one keeps only its end. */

@@ -187,6 +187,10 @@ final class JsonSchemaLinker {
   private static @Nullable JsonNode inside(JsonNode document, String pointer) {
     try {
       String path = URLDecoder.decode(pointer.replace("+", "%2B"), StandardCharsets.UTF_8);
+      // Jackson would first make an object for each step.
+      if (path.chars().filter(character -> character == '/').count() > JsonText.NESTED_MAX) {
+        return null;
+      }
       JsonNode schema = document.at(path);
       return schema.isObject() || schema.isBoolean() ? schema : null;
     } catch (IllegalArgumentException notPointer) {

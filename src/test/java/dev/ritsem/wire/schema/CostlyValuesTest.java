@@ -79,6 +79,64 @@ class CostlyValuesTest {
     assertThatThrownBy(() -> schema.readJson(value)).hasMessageContaining("10,000,000 checks");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'type':'enum','name':'E','symbols':['A'],'aliases':['%s']}",
+        "{'type':'enum','name':'E','symbols':['%s']}"
+      })
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aComparisonCountsTheLengthOfNames(String type) throws Exception {
+    ParsedSchema reader = usedOften(type.formatted("a".repeat(700_000)), "reader");
+    ParsedSchema writer = usedOften(type.formatted("a".repeat(700_000)), "writer");
+
+    assertThat(reader.problemsReading(writer)).singleElement().asString().contains("too complex");
+  }
+
+  /** Each record of the union is tried for each other one, and fails at its last field. */
+  private static ParsedSchema usedOften(String type, String lastField)
+      throws InvalidSchemaException {
+    String fields = each(60, ",", "{'name':'f%s','type':'E'}"::formatted);
+    String records =
+        each(
+            60,
+            ",",
+            i ->
+                "{'type':'record','name':'n%s.R','fields':[%s,{'name':'%s','type':'int'}]}"
+                    .formatted(i, fields, lastField));
+    return parse(
+        SchemaType.AVRO,
+        "{'type':'record','name':'T','fields':[{'name':'e','type':%s},{'name':'u','type':[%s]}]}"
+            .formatted(type, records));
+  }
+
+  @Test
+  void aDefaultThatContainsItsRecordInsideArraysEnds() throws Exception {
+    ParsedSchema schema =
+        parse(
+            SchemaType.AVRO,
+            "{'type':'record','name':'R','fields':[{'name':'f','type':%s,'default':%s}]}"
+                .formatted(
+                    "{'type':'array','items':".repeat(140) + "'R'" + "}".repeat(140),
+                    "[".repeat(140) + "{}" + "]".repeat(140)));
+
+    assertThatThrownBy(() -> schema.readJson(JsonNodeFactory.instance.objectNode()))
+        .hasMessageContaining("levels deep");
+  }
+
+  /** Jackson makes an object for each step of a pointer. */
+  @Test
+  void aPointerWithMoreStepsThanASchemaHasLevelsIsNotRead() throws Exception {
+    String text = "{'$ref':'#%s'}".formatted("/".repeat(900_000));
+
+    assertThat(
+            Allocations.bytesOf(
+                () ->
+                    assertThatThrownBy(() -> parse(SchemaType.JSON, text))
+                        .hasMessageContaining("$ref")))
+        .isLessThan(25_000_000);
+  }
+
   /** Avro joins the names of all branches for it, each time. */
   @Test
   void anExampleDoesNotAskForTheNameOfAUnion() throws Exception {

@@ -61,7 +61,9 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
         result.topics().add(ofTopic);
         for (int index : topic.partitionIndexes()) {
           WritableTxnMarkerPartitionResult answer =
-              new WritableTxnMarkerPartitionResult().setPartitionIndex(index);
+              new WritableTxnMarkerPartitionResult()
+                  .setPartitionIndex(index)
+                  .setErrorCode(ErrorCode.REQUEST_TIMED_OUT.code());
           ofTopic.partitions().add(answer);
           parts.add(new Part(marker, topic.name(), answer));
         }
@@ -155,12 +157,18 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
           (error, fault) -> {
             ErrorCode result = error == null ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
             part.answer().setErrorCode(result.code());
-            if (unfinished.decrementAndGet() == 0) {
+            int skipped = reply.isAbandoned() ? skipTheRest() : 0;
+            if (unfinished.addAndGet(-1 - skipped) == 0) {
               reply.send(response);
             } else {
               addRoom(1);
             }
           });
+    }
+
+    /** Returns how many markers will now never start. */
+    private int skipTheRest() {
+      return Math.max(0, parts.size() - next.getAndSet(parts.size()));
     }
   }
 }

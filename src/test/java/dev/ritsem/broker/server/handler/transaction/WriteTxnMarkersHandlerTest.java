@@ -41,6 +41,7 @@ class WriteTxnMarkersHandlerTest {
   private final ArrayDeque<CompletableFuture<ErrorCode>> held = new ArrayDeque<>();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private boolean holds;
+  private boolean isAbandoned;
   private final WriteTxnMarkersHandler handler = new WriteTxnMarkersHandler(this::end);
 
   private CompletionStage<ErrorCode> end(TopicPartition partition, TransactionEnd end) {
@@ -162,6 +163,27 @@ class WriteTxnMarkersHandlerTest {
     assertThat(answers((WriteTxnMarkersResponseData) answer.join())).hasSize(count);
   }
 
+  /** With a stalled follower, the others would keep their memory for many minutes. */
+  @Test
+  void noFurtherMarkerStartsForAClientThatHasGone() {
+    holds = true;
+    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+    handler.handle(
+        new WriteTxnMarkersRequestData()
+            .setMarkers(
+                List.of(
+                    marker(7, 2)
+                        .setTopics(List.of(topic("a", IntStream.range(0, 20_000).toArray()))))),
+        context(),
+        new FutureReply(answer));
+
+    isAbandoned = true;
+    List.copyOf(held).forEach(waiting -> waiting.complete(ErrorCode.NONE));
+
+    assertThat(ends).hasSize(1_000);
+    assertThat(answer).isDone();
+  }
+
   @Test
   void aMarkerThatIsNotCommittedTimesOutOnTheEventLoop() {
     holds = true;
@@ -199,7 +221,18 @@ class WriteTxnMarkersHandlerTest {
         false);
   }
 
-  private record FutureReply(CompletableFuture<ApiMessage> answer) implements Reply {
+  private final class FutureReply implements Reply {
+    private final CompletableFuture<ApiMessage> answer;
+
+    FutureReply(CompletableFuture<ApiMessage> answer) {
+      this.answer = answer;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return isAbandoned;
+    }
+
     @Override
     public void send(ApiMessage response) {
       assertThat(answer.complete(response)).as("one answer").isTrue();

@@ -300,18 +300,23 @@ public final class SharePartition {
     return view.role() == Role.LEADER && view.leaderEpoch() == leaderEpoch;
   }
 
-  private record Loaded(ShareState state, long startOffset) {}
+  private record Loaded(ShareState state, long startOffset, long logEnd) {}
 
   private CompletionStage<Loaded> withStart(ShareState state) {
     if (state.startOffset() != ShareState.NO_OFFSET) {
-      return CompletableFuture.completedFuture(new Loaded(state, state.startOffset()));
+      return CompletableFuture.completedFuture(withLogEnd(state, state.startOffset()));
     }
     return StartOffset.of(
             parts.values().offsetReset(key.groupId()),
             () -> partition.view().leaderLog(PartitionRead.NO_EPOCH),
             parts.clock().nowMs(),
             this::loadInTurn)
-        .thenApply(start -> new Loaded(state, start));
+        .thenApply(start -> withLogEnd(state, start));
+  }
+
+  private Loaded withLogEnd(ShareState state, long startOffset) {
+    return new Loaded(
+        state, startOffset, partition.view().leaderLog(PartitionRead.NO_EPOCH).logEndOffset());
   }
 
   private void loaded(Loaded loaded) {
@@ -323,7 +328,10 @@ public final class SharePartition {
       stateEpoch = loaded.state().stateEpoch();
       core =
           new SharePartitionCore(
-              loaded.state(), loaded.startOffset(), parts.values().limits(key.groupId()));
+              loaded.state(),
+              loaded.startOffset(),
+              loaded.logEnd(),
+              parts.values().limits(key.groupId()));
       // Otherwise a leader that follows soon could decide on another start and skip records.
       isReady = !core.hasWrite();
     }
@@ -369,7 +377,6 @@ public final class SharePartition {
       }
     }
     write();
-    deadLetters.send(); // the log may have grown
     return acquired;
   }
 
@@ -640,13 +647,7 @@ public final class SharePartition {
 
   private synchronized List<GivenUpRecord> nextDeadLetters() {
     boolean isValid = failure == null && leads(); // another leader sends them
-    return core != null && isValid ? core.deadLetters(DEAD_LETTERS_MAX, logEnd()) : List.of();
-  }
-
-  /** Not the high watermark: that of a new leader may be below records that were delivered. */
-  private long logEnd() {
-    LogView log = partition.view().log();
-    return log == null ? 0 : log.logEndOffset();
+    return core != null && isValid ? core.deadLetters(DEAD_LETTERS_MAX) : List.of();
   }
 
   private void deadLettersWritten(List<GivenUpRecord> letters) {
@@ -695,7 +696,7 @@ public final class SharePartition {
     stopLoading();
     synchronized (this) {
       isUnused = true;
-      if (core == null || failure != null || !responses.isEmpty() || !core.isIdle(logEnd())) {
+      if (core == null || failure != null || !responses.isEmpty() || !core.isIdle()) {
         return;
       }
       // A request that still has this object tries again and gets another one.

@@ -60,21 +60,28 @@ final class SharePartitionCore {
 
   /**
    * @param startOffset of the stored state, or the one that was decided now
+   * @param logEnd not the high watermark: that of a new leader may be below delivered records
    */
-  SharePartitionCore(ShareState stored, long startOffset, ShareLimits limits) {
+  SharePartitionCore(ShareState stored, long startOffset, long logEnd, ShareLimits limits) {
     this.records = new InFlightRecords(startOffset);
     this.limits = limits;
     this.keyOrder = limits.isOrderedByKey() ? new KeyOrder(startOffset) : null;
     this.isStartDirty = stored.startOffset() != startOffset;
-    stored.batches().forEach(this::load);
+    stored.batches().forEach(batch -> load(batch, logEnd));
   }
 
-  /** The coordinator also stores what no leader writes: a lock, or a range whose end overflows. */
-  private void load(StateBatch batch) {
+  /**
+   * The coordinator also stores what no leader writes: a lock, a range whose end overflows, or dead
+   * letters for records that do not exist. Those could be their own records, without end.
+   */
+  private void load(StateBatch batch, long logEnd) {
     long first = Math.max(batch.firstOffset(), records.startOffset());
     long last = Math.min(batch.lastOffset(), Long.MAX_VALUE - 1);
     DeliveryState state =
         batch.state() == DeliveryState.ACQUIRED ? DeliveryState.AVAILABLE : batch.state();
+    if (state == DeliveryState.ARCHIVING) {
+      last = Math.min(last, logEnd - 1);
+    }
     if (first <= last) {
       records.add(new InFlightRange(first, last, state, batch.deliveryCount()));
     }
@@ -339,10 +346,8 @@ final class SharePartitionCore {
   /**
    * The first records that have to be written to the dead-letter topic. Their state is stored, so
    * that a new leader writes them if this one does not.
-   *
-   * @param logEnd stored state may name offsets from here on; they wait until the log has them
    */
-  List<GivenUpRecord> deadLetters(int max, long logEnd) {
+  List<GivenUpRecord> deadLetters(int max) {
     List<GivenUpRecord> letters = new ArrayList<>();
     if (!mayHaveDeadLetters) {
       return letters;
@@ -353,8 +358,7 @@ final class SharePartitionCore {
       if (range.state == DeliveryState.ARCHIVING && !range.isDirty && !range.isInWrite) {
         // A new leader does not know whether a member rejected the record.
         boolean isRejected = range.isRejected || range.deliveryCount < limits.deliveryCountLimit();
-        long last = Math.min(range.last, logEnd - 1);
-        for (long next = range.first; next <= last && letters.size() < max; next++) {
+        for (long next = range.first; next <= range.last && letters.size() < max; next++) {
           letters.add(new GivenUpRecord(next, range.deliveryCount, isRejected));
         }
       }
@@ -414,12 +418,11 @@ final class SharePartitionCore {
             || records.all().stream().anyMatch(range -> range.isDirty));
   }
 
-  /** Whether no record of the log is held or waits for its letter, and all changes are stored. */
-  boolean isIdle(long logEnd) {
+  /** Whether no record is held or waits for its letter, and all changes are stored. */
+  boolean isIdle() {
     return !isWriting
         && !hasWrite()
-        && records.all().stream()
-            .noneMatch(range -> range.state.isUnsettled() && range.first < logEnd);
+        && records.all().stream().noneMatch(range -> range.state.isUnsettled());
   }
 
   /** All changes since the last write. {@link #written} follows, before the next one is taken. */

@@ -744,7 +744,7 @@ class ShareCostsTest {
   }
 
   @Test
-  void deadLettersBeyondTheLogAreWrittenWhenItHasTheirRecords() {
+  void laterRecordsGetNoLettersFromStateBeyondTheLog() {
     lettersPerBatchMax = 500;
     loadArchivingUpTo(1);
     assertThat(letters).isEmpty();
@@ -753,7 +753,7 @@ class ShareCostsTest {
     fetch(request(0, 0));
     finishWork();
 
-    assertThat(letterCounts()).containsExactly(2);
+    assertThat(letters).as("they could be the letters themselves, without end").isEmpty();
   }
 
   @Test

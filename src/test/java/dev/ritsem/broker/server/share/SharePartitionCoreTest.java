@@ -26,7 +26,7 @@ class SharePartitionCoreTest {
   private final SharePartitionCore core = core(LIMITS, List.of());
 
   private static SharePartitionCore core(ShareLimits limits, List<StateBatch> stored) {
-    return new SharePartitionCore(new ShareState(1, 1, 0, 0, stored), 0, limits);
+    return new SharePartitionCore(new ShareState(1, 1, 0, 0, stored), 0, Long.MAX_VALUE, limits);
   }
 
   /** Batches of the log; all records have the same key. */
@@ -229,7 +229,7 @@ class SharePartitionCoreTest {
   @Test
   void aStartThatWasDecidedNowIsStoredAtOnce() {
     ShareState undecided = new ShareState(1, 1, ShareState.NO_OFFSET, 0, List.of());
-    SharePartitionCore fresh = new SharePartitionCore(undecided, 42, LIMITS);
+    SharePartitionCore fresh = new SharePartitionCore(undecided, 42, 42, LIMITS);
 
     assertThat(fresh.hasWrite()).isTrue();
     assertThat(fresh.takeWrite().startOffset()).isEqualTo(42);
@@ -312,14 +312,14 @@ class SharePartitionCoreTest {
             List.of());
     acquire(buried, "a", 0, Log.of(0, 0));
     buried.acknowledge("a", List.of(all(0, 0, AcknowledgeType.REJECT)), 0);
-    assertThat(buried.deadLetters(10, 1)).isEmpty();
+    assertThat(buried.deadLetters(10)).isEmpty();
     assertThat(buried.takeWrite().batches())
         .containsExactly(new StateBatch(0, 0, DeliveryState.ARCHIVING, (short) 1));
     buried.written(/* isStored= */ true);
 
-    List<GivenUpRecord> letters = buried.deadLetters(10, 1);
+    List<GivenUpRecord> letters = buried.deadLetters(10);
     assertThat(letters).containsExactly(new GivenUpRecord(0, (short) 1, /* isRejected= */ true));
-    assertThat(buried.isIdle(1)).isFalse();
+    assertThat(buried.isIdle()).isFalse();
     buried.archive(letters);
     assertThat(buried.takeWrite().startOffset()).isEqualTo(1);
   }
@@ -335,7 +335,7 @@ class SharePartitionCoreTest {
                 new StateBatch(301, 301, DeliveryState.AVAILABLE, (short) 1),
                 new StateBatch(302, 999, DeliveryState.ARCHIVING, (short) 1)));
 
-    buried.archive(buried.deadLetters(500, 1_000));
+    buried.archive(buried.deadLetters(500));
 
     assertThat(buried.inFlight().size()).isEqualTo(4);
     assertThat(buried.takeWrite().batches())

@@ -88,7 +88,7 @@ final class ShareSimulation {
     Leader(int epoch) {
       this.epoch = epoch;
       stored = new ShareState(1, epoch, stored.startOffset(), 0, stored.batches());
-      this.core = new SharePartitionCore(stored, stored.startOffset(), limits);
+      this.core = new SharePartitionCore(stored, stored.startOffset(), logEnd(), limits);
     }
 
     void fetch(String member) {
@@ -217,7 +217,7 @@ final class ShareSimulation {
 
     void sendDeadLetters() {
       core.archive(sentLetters);
-      sentLetters = core.deadLetters(1 + random.nextInt(20), Long.MAX_VALUE);
+      sentLetters = core.deadLetters(1 + random.nextInt(20));
       if (mutation != ShareMutation.ARCHIVE_AT_ONCE) {
         sentLetters.forEach(letter -> deadLetters.add(letter.offset()));
       }
@@ -253,6 +253,10 @@ final class ShareSimulation {
             random.nextBoolean(),
             random.nextBoolean());
     this.leader = new Leader(1);
+  }
+
+  private long logEnd() {
+    return log.isEmpty() ? 0 : log.get(log.size() - 1).lastOffset() + 1;
   }
 
   /** Batches of the log with their keys. */
@@ -295,7 +299,7 @@ final class ShareSimulation {
       step();
     }
     isCalm = true;
-    long end = log.isEmpty() ? 0 : log.get(log.size() - 1).lastOffset() + 1;
+    long end = logEnd();
     for (int step = 0; step < 20_000 && stored.startOffset() < end; step++) {
       nowMs += 100;
       leader.core.releaseExpired(nowMs);
@@ -366,7 +370,7 @@ final class ShareSimulation {
 
   /** Appends a batch; some are control batches, and compaction leaves holes. */
   private void produce() {
-    long first = log.isEmpty() ? 0 : log.get(log.size() - 1).lastOffset() + 1;
+    long first = logEnd();
     first += random.nextInt(10) == 0 ? random.nextInt(5) : 0;
     boolean isForConsumers = random.nextInt(6) > 0;
     long last = first + (isForConsumers ? random.nextInt(12) : 0);

@@ -5,6 +5,7 @@ import akka.stream.Materializer;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.EqualHashes;
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.CoreStage;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
@@ -96,6 +97,9 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
   private final Materializer materializer;
   private volatile GroupSubscriptionMode mode;
 
+  /** The names of its topics, which it keeps also if the group refuses them. */
+  private volatile long subscriptionBytes;
+
   /** Once this is set, the state of the stage does not change any more. */
   private volatile boolean hasStopped;
 
@@ -128,8 +132,14 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
       Options options, GroupSubscriptionMode mode, Materializer materializer) {
     super(options.config());
     this.options = options;
-    this.mode = mode;
     this.materializer = materializer;
+    subscribeTo(mode);
+  }
+
+  private void subscribeTo(GroupSubscriptionMode next) {
+    mode = next;
+    subscriptionBytes =
+        next instanceof GroupSubscriptionMode.Topics topics ? HeapSize.of(topics.names()) : 0;
   }
 
   /** Joins the group. */
@@ -186,8 +196,9 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
    *     refusal is repeated for the next call
    */
   public CompletionStage<Void> resubscribe(Set<String> topics) {
-    mode = new GroupSubscriptionMode.Topics(topics);
-    calls().tell(core -> core.resubscribe(topics, nowMs()));
+    GroupSubscriptionMode.Topics next = new GroupSubscriptionMode.Topics(topics);
+    subscribeTo(next);
+    calls().tell(core -> core.resubscribe(next, nowMs()));
     return when(GroupConsumerCore::isSubscribed, WAIT_MAX, core -> true)
         .handle((known, failure) -> null);
   }
@@ -392,7 +403,7 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   @Override
   protected void afterPoll(GroupConsumerCore core) {
-    options.onHeapBytes().accept(heapBytes(core));
+    options.onHeapBytes().accept(subscriptionBytes + heapBytes(core));
     if (core.failure() != null) {
       stop(core.failure());
       return;

@@ -196,9 +196,9 @@ public final class GroupConsumerCore implements SourceCore {
   }
 
   /** Makes a member report these topics as its subscription, in a heartbeat that is due at once. */
-  public void resubscribe(Set<String> topics, long nowMs) {
+  public void resubscribe(GroupSubscriptionMode.Topics topics, long nowMs) {
     if (membership != null) {
-      membership.resubscribe(new GroupSubscriptionMode.Topics(topics));
+      membership.resubscribe(topics);
       membership.doubt(nowMs);
     }
   }

@@ -245,7 +245,7 @@ final class RecordFilterParser {
     try {
       long ms = Instant.parse(literal.text()).toEpochMilli();
       return new Literal(Long.toString(ms), BigDecimal.valueOf(ms), literal.position());
-    } catch (DateTimeException e) {
+    } catch (DateTimeException | ArithmeticException e) {
       throw new InvalidRequestException(
           message(
               literal.position(),

@@ -77,7 +77,7 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
       case "time" -> {
         try {
           yield new OffsetTarget.At(OffsetQuery.timestamp(Instant.parse(value).toEpochMilli()));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException | ArithmeticException e) {
           throw HttpException.badRequest(
               "A time must have the form 2026-11-20T08:00:00Z, not '" + value + "'.");
         }

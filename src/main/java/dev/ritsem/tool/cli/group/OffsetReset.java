@@ -110,7 +110,7 @@ final class OffsetReset {
               .toInstant()
               .toEpochMilli()
           : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC).toEpochMilli();
-    } catch (DateTimeParseException e) {
+    } catch (DateTimeParseException | ArithmeticException e) {
       throw new ToolException(
           ExitCode.USAGE,
           "--to-datetime must have the form 2026-11-20T08:00:00.000 or 2026-11-20T08:00:00Z, not '"

@@ -348,7 +348,7 @@ public final class ConsumeCommand extends RitsemCommand {
       return text.chars().allMatch(Character::isDigit)
           ? Long.parseLong(text)
           : Instant.parse(text).toEpochMilli();
-    } catch (NumberFormatException | DateTimeParseException e) {
+    } catch (NumberFormatException | DateTimeParseException | ArithmeticException e) {
       throw new ToolException(
           ExitCode.USAGE,
           "--from-time must be a time such as 2026-11-20T08:00:00Z or epoch milliseconds, not '"

@@ -94,7 +94,8 @@ class RecordFilterTest {
         "key=1 and | 10: a condition is missing",
         "key= | 5: a value is missing",
         "(key=1) key=2 | 9: 'and' or 'or' is missing",
-        "timestamp>yesterday | 11: 'yesterday' is not a valid time"
+        "timestamp>yesterday | 11: 'yesterday' is not a valid time",
+        "timestamp>+1000000000-01-01T00:00:00Z | 11: '+1000000000-01-01T00:00:00Z' is not a valid time"
       })
   void errorsNameThePosition(String conditions, String message) {
     assertThatThrownBy(() -> RecordFilter.parse(conditions))

@@ -232,6 +232,7 @@ class ConsoleActionsTest {
                 .findValue("to")
                 .asInt())
         .isEqualTo(5);
+    call("root", "GET", offsets + "?to=time&value=%2B1000000000-01-01T00:00:00Z", "", 400);
     String body = "{\"offsets\":" + steps + "}";
     assertThat(call("ada", "POST", offsets, body, 403).path("error").asText())
         .endsWith("ritsem acls allow --user ada --group readers");

@@ -2,6 +2,8 @@ package dev.ritsem.broker.akkainternal;
 
 import akka.cluster.GossipEnvelope;
 import akka.cluster.protobuf.msg.ClusterMessages;
+import akka.remote.ArteryControlFormats;
+import akka.remote.ContainerFormats;
 import akka.remote.SystemMessageFormats.SystemMessage;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
@@ -9,6 +11,7 @@ import com.typesafe.config.ConfigSyntax;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
@@ -18,6 +21,11 @@ import java.util.zip.GZIPInputStream;
  * serializers, runs before it, and throws if the message is refused.
  */
 public final class RemoteMessages {
+  /** The longest escaped host name has 1,020 characters, and the name of a replica 260. */
+  public static final int PATH_BYTES_MAX = 2_048;
+
+  public static final int PATH_DEPTH_MAX = 32;
+
   /** Identify and its response, Option, ActorRef, heartbeats of remote watches, Done, addresses. */
   private static final Set<String> MISCELLANEOUS =
       Set.of("A", "B", "C", "G", "RWHB", "RWHR", "DONE", "AD", "UD");
@@ -50,23 +58,72 @@ public final class RemoteMessages {
   /** A joining node sends a handful of settings. */
   private static final int CONFIG_OBJECTS_MAX = 100;
 
+  /** It cannot be replaced, and Akka loads its manifest as a class. */
+  private static final int NULL_SERIALIZER = 0;
+
   private RemoteMessages() {}
 
   /** Not, for example, configurations, exceptions, routers or PoisonPill. */
   public static void checkMiscellaneous(byte[] bytes, String manifest) throws IOException {
     require(MISCELLANEOUS.contains(manifest), "nodes do not send it");
+    switch (manifest) {
+      case "A" ->
+          checkEnclosed(
+              ContainerFormats.Identify.parseFrom(bytes).getMessageId().getSerializerId());
+      case "B" -> {
+        var identity = ContainerFormats.ActorIdentity.parseFrom(bytes);
+        checkEnclosed(identity.getCorrelationId().getSerializerId());
+        checkPath(identity.getRef().getPath());
+      }
+      case "G" -> checkPath(ContainerFormats.ActorRef.parseFrom(bytes).getPath());
+      case "C" -> {
+        // None has no bytes.
+        if (bytes.length > 0) {
+          checkEnclosed(ContainerFormats.Option.parseFrom(bytes).getValue().getSerializerId());
+        }
+      }
+      default -> {}
+    }
+  }
+
+  /** A message to an actor selection. */
+  public static void checkSelection(byte[] bytes, String manifest) throws IOException {
+    checkEnclosed(ContainerFormats.SelectionEnvelope.parseFrom(bytes).getSerializerId());
   }
 
   /** The protocol of the transport itself. */
   public static void checkArtery(byte[] bytes, String manifest) throws IOException {
     require(!COMPRESSION_TABLES.contains(manifest), "compression is off");
+    if (manifest.equals("j")) {
+      checkEnclosed(ArteryControlFormats.SystemMessageEnvelope.parseFrom(bytes).getSerializerId());
+    }
+  }
+
+  private static void checkEnclosed(int serializer) throws IOException {
+    require(serializer != NULL_SERIALIZER, "it encloses null");
   }
 
   /** Other nodes may watch actors, but not stop, suspend or restart them. */
   public static void checkSystem(byte[] bytes, String manifest) throws IOException {
+    SystemMessage message = SystemMessage.parseFrom(bytes);
+    require(DEATH_WATCH.contains(message.getType()), "it is no part of a death watch");
+    checkPath(message.getWatchData().getWatcher().getPath());
+    checkPath(message.getWatchData().getWatchee().getPath());
+    checkPath(message.getDwNotificationData().getActor().getPath());
+  }
+
+  /** A typed actor reference. */
+  public static void checkReference(byte[] bytes, String manifest) throws IOException {
+    checkPath(new String(bytes, StandardCharsets.UTF_8));
+  }
+
+  /** Akka caches a thousand resolved paths for each thread, whatever their size. */
+  public static void checkPath(String path) throws IOException {
+    // Two slashes follow the protocol.
     require(
-        DEATH_WATCH.contains(SystemMessage.parseFrom(bytes).getType()),
-        "it is no part of a death watch");
+        path.length() <= PATH_BYTES_MAX
+            && path.chars().filter(one -> one == '/').count() <= 2 + PATH_DEPTH_MAX,
+        "an actor path is too long or too deep");
   }
 
   /** Membership. */

@@ -15,6 +15,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.ritsem.base.ControlMessage;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.akkainternal.RemoteMessages;
 import dev.ritsem.broker.metadata.MetadataSubjects;
 import dev.ritsem.broker.metadata.controller.ChangeVoters;
 import dev.ritsem.broker.metadata.controller.ControllerActor;
@@ -81,7 +82,10 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
     formats.add(
         ActorRef.class,
         (ref, to) -> to.writeString(actors.get().toSerializationFormat((ActorRef<?>) ref)),
-        from -> actors.get().resolveActorRef(from.getText()));
+        from -> {
+          RemoteMessages.checkPath(from.getText());
+          return actors.get().resolveActorRef(from.getText());
+        });
     formats.add(
         Class.class,
         (type, to) -> to.writeString(types.nameOf((Class<?>) type)),

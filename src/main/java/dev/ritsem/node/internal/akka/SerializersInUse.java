@@ -28,10 +28,9 @@ final class SerializersInUse {
   /** Akka's name for a disabled serializer. */
   private static final String NONE = "none";
 
-  /** These do nothing but read a value. Akka replaces "java" by one that refuses everything. */
+  /** These do nothing but read a value. */
   private static final Set<String> HARMLESS =
       Set.of(
-          "java",
           "bytes",
           "primitive-long",
           "primitive-int",
@@ -47,7 +46,8 @@ final class SerializersInUse {
           entry("akka-system-msg", RemoteMessages::checkSystem),
           entry("akka-misc", RemoteMessages::checkMiscellaneous),
           entry("akka-cluster", RemoteMessages::checkCluster),
-          entry("akka-containers", Check.ANY),
+          entry("akka-containers", RemoteMessages::checkSelection),
+          entry("typed-misc", RemoteMessages::checkReference),
           entry("akka-singleton", Check.ANY),
           entry("akka-sharding", Check.NONE),
           entry("akka-data-replication", Check.NONE),
@@ -84,11 +84,17 @@ final class SerializersInUse {
         .withFallback(ConfigValueFactory.fromMap(bindings).atPath(BINDINGS));
   }
 
-  /** The serializers of a node in a cluster. They take the places of those with the same names. */
+  /**
+   * The serializers of a node in a cluster. They take the places of those with the same names. The
+   * harmless ones are wrapped too: unless a serializer takes its manifest as a string, Akka loads
+   * it as a class, and the class loader keeps every name that it was asked for.
+   */
   static SerializationSetup guarded(Config reference) {
+    Map<String, Check> checks = new HashMap<>(GUARDED);
+    HARMLESS.forEach(name -> checks.putIfAbsent(name, Check.ANY));
     return SerializationSetup.create(
         system ->
-            GUARDED.entrySet().stream()
+            checks.entrySet().stream()
                 .map(
                     one ->
                         SerializerDetails.create(

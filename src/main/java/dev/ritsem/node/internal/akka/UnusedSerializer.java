@@ -1,13 +1,13 @@
 package dev.ritsem.node.internal.akka;
 
-import akka.serialization.JSerializer;
+import akka.serialization.SerializerWithStringManifest;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the serializers that {@link SerializersInUse} disables. Akka creates one for each of
  * them; equal ones count as the same.
  */
-public final class UnusedSerializer extends JSerializer {
+public final class UnusedSerializer extends SerializerWithStringManifest {
   private static final int IDENTIFIER = 7_230_001;
 
   @Override
@@ -22,12 +22,12 @@ public final class UnusedSerializer extends JSerializer {
   }
 
   @Override
-  public boolean includeManifest() {
-    return false;
+  public String manifest(Object message) {
+    return "";
   }
 
   @Override
-  public Object fromBinaryJava(byte[] bytes, @Nullable Class<?> manifest) {
+  public Object fromBinary(byte[] bytes, String manifest) {
     throw new UnsupportedOperationException(
         "this serializer is disabled; cannot deserialize the message");
   }

@@ -138,6 +138,25 @@ class ControlMessagesTest {
     assertThat(arrived).isEqualTo(expected);
   }
 
+  @Test
+  void aPathThatIsTooDeepIsNotResolved() throws Exception {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (JsonGenerator cbor = new CBORFactory().createGenerator(bytes)) {
+      cbor.writeStartObject();
+      cbor.writeStringField("replyTo", "akka://r@h:1" + "/a".repeat(33));
+      cbor.writeEndObject();
+    }
+    Serialization serialization = SerializationExtension.get(actors.system());
+    int serializer = serialization.serializerFor(ImageFetchRequest.class).identifier();
+
+    assertThat(
+            serialization
+                .deserialize(bytes.toByteArray(), serializer, "ImageFetchRequest")
+                .failed()
+                .get())
+        .hasStackTraceContaining("too long or too deep");
+  }
+
   /** Clients may send such a config; the controller refuses it. */
   @Test
   void aConfigWithoutAValueArrives() throws Exception {

@@ -8,7 +8,11 @@ import akka.actor.BootstrapSetup;
 import akka.actor.Identify;
 import akka.actor.setup.ActorSystemSetup;
 import akka.cluster.protobuf.msg.ClusterMessages;
+import akka.protobufv3.internal.ByteString;
+import akka.remote.ContainerFormats;
+import akka.remote.SystemMessageFormats.DeathWatchNotificationData;
 import akka.remote.SystemMessageFormats.SystemMessage;
+import akka.remote.SystemMessageFormats.WatchData;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import com.typesafe.config.Config;
@@ -34,10 +38,12 @@ import scala.jdk.javaapi.CollectionConverters;
 /** What a peer can make the serializers of a node do. */
 class SerializersInUseTest {
   private static final int REMOTE_DEPLOYMENT = 3;
+  private static final int BYTES = 4;
   private static final int CLUSTER = 5;
   private static final int MISCELLANEOUS = 16;
   private static final int ARTERY = 17;
   private static final int SYSTEM_MESSAGES = 22;
+  private static final int TYPED_REFERENCES = 24;
 
   private static final Config REFERENCE = ConfigFactory.defaultReference();
   private static final ActorSystem SYSTEM =
@@ -128,6 +134,49 @@ class SerializersInUseTest {
                 .deserialize(serialization.serialize(new Identify("it")).get(), MISCELLANEOUS, "A")
                 .get())
         .isEqualTo(new Identify("it"));
+  }
+
+  @Test
+  void pathsInMessagesAreBounded() {
+    for (String local : List.of("/a".repeat(33), "/" + "a".repeat(2_048))) {
+      String path = "akka://r@h:1" + local;
+      var ref = ContainerFormats.ActorRef.newBuilder().setPath(path).build();
+      var usual = ContainerFormats.ActorRef.newBuilder().setPath("akka://r@h:1/a").build();
+      var identity =
+          ContainerFormats.ActorIdentity.newBuilder()
+              .setRef(ref)
+              .setCorrelationId(
+                  ContainerFormats.Payload.newBuilder()
+                      .setSerializerId(BYTES)
+                      .setEnclosedMessage(ByteString.EMPTY));
+      var ended =
+          SystemMessage.newBuilder()
+              .setType(SystemMessage.Type.DEATHWATCH_NOTIFICATION)
+              .setDwNotificationData(
+                  DeathWatchNotificationData.newBuilder()
+                      .setActor(ref)
+                      .setExistenceConfirmed(true)
+                      .setAddressTerminated(true));
+
+      assertThat(
+              List.of(
+                  refusal(TYPED_REFERENCES, "a", path.getBytes(UTF_8)),
+                  refusal(MISCELLANEOUS, "G", ref.toByteArray()),
+                  refusal(MISCELLANEOUS, "B", identity.build().toByteArray()),
+                  refusal(SYSTEM_MESSAGES, "", watch(ref, usual)),
+                  refusal(SYSTEM_MESSAGES, "", watch(usual, ref)),
+                  refusal(SYSTEM_MESSAGES, "", ended.build().toByteArray())))
+          .allMatch(refusal -> refusal.toString().contains("too long or too deep"));
+    }
+  }
+
+  private static byte[] watch(
+      ContainerFormats.ActorRef watcher, ContainerFormats.ActorRef watchee) {
+    return SystemMessage.newBuilder()
+        .setType(SystemMessage.Type.WATCH)
+        .setWatchData(WatchData.newBuilder().setWatcher(watcher).setWatchee(watchee))
+        .build()
+        .toByteArray();
   }
 
   @Test

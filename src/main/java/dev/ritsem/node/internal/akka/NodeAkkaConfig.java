@@ -29,6 +29,7 @@ public final class NodeAkkaConfig {
                   actor.provider = local
                   loggers = ["akka.event.slf4j.Slf4jLogger"]
                   logging-filter = "dev.ritsem.node.internal.akka.NodeLoggingFilter"
+                  actor.mailbox.logger-queue.mailbox-type = "dev.ritsem.node.internal.akka.BoundedLoggerMailbox"
                   loglevel = INFO
                   stdout-loglevel = OFF
                   log-dead-letters = off

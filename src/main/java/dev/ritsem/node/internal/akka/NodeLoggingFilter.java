@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Leaves out Akka's warning about each message type that has a {@link GuardedSerializer}, and most
- * reports of invalid frames: the mailbox of Akka's logger has no limit. Thread-safe.
+ * reports of invalid frames, before Akka formats them. Thread-safe.
  */
 public final class NodeLoggingFilter extends Slf4jLoggingFilter {
   /** These report each frame that they cannot read. */

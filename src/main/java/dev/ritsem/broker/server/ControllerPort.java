@@ -4,6 +4,7 @@ import dev.ritsem.base.concurrent.FairPlaces;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.ClientNetwork;
 import dev.ritsem.wire.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
@@ -61,6 +62,7 @@ public final class ControllerPort {
   private final SocketServer clients;
   private final EventLoops loops;
   private final Duration waitLimit;
+  private final BoundedLog refusals;
   private final SharedBudget<ClientNetwork> waiting = new SharedBudget<>(WAITING_MAX);
   private final FairPlaces toRemoting = new FairPlaces(PASSING_MAX, PASSING_OF_ADDRESS_MAX);
   private final FairPlaces toLoops = new FairPlaces(PASSING_MAX, PASSING_OF_ADDRESS_MAX);
@@ -78,6 +80,7 @@ public final class ControllerPort {
     this.clients = clients;
     this.loops = loops;
     this.waitLimit = waitLimit;
+    this.refusals = new BoundedLog(log, clock);
     this.flooding = new FloodingAddresses(clock);
     this.rooms = new RemotingRooms(OperationLimit.REMOTING_FRAMES.bytes(), clock);
     for (String header : RemotingStream.HEADERS) {
@@ -202,7 +205,7 @@ public final class ControllerPort {
       channel
           .pipeline()
           .remove(this)
-          .addLast(new RemotingFrames(channel, client, stream, rooms))
+          .addLast(new RemotingFrames(channel, client, stream, rooms, refusals))
           .fireChannelRead(received);
     }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.broker.server;
 
+import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Collects the frames of one connection without TLS for its {@link RemotingStream}, and reads no
- * more while complete ones wait. Each frame begins with its length, little-endian.
+ * more while complete ones wait. Each frame begins with its length, little-endian. A frame that
+ * fails the check of {@link RemotingEnvelope} closes the connection.
  */
 final class RemotingFrames extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(RemotingFrames.class);
@@ -31,6 +34,7 @@ final class RemotingFrames extends ChannelInboundHandlerAdapter {
   private final ClientNetwork client;
   private final RemotingStream stream;
   private final RemotingRooms.Seat seat;
+  private final BoundedLog refusals;
 
   /** Begins with a frame. Its capacity is charged to the seat. */
   private ByteBuf received = Unpooled.buffer(0);
@@ -45,10 +49,15 @@ final class RemotingFrames extends ChannelInboundHandlerAdapter {
    * @param channel its connection header has been read
    */
   RemotingFrames(
-      Channel channel, ClientNetwork client, RemotingStream stream, RemotingRooms rooms) {
+      Channel channel,
+      ClientNetwork client,
+      RemotingStream stream,
+      RemotingRooms rooms,
+      BoundedLog refusals) {
     this.channel = channel;
     this.client = client;
     this.stream = stream;
+    this.refusals = refusals;
     this.seat = rooms.new Seat(client, () -> close("connections without TLS hold too much"));
   }
 
@@ -68,11 +77,18 @@ final class RemotingFrames extends ChannelInboundHandlerAdapter {
     while (received.writerIndex() - completeBytes >= Integer.BYTES) {
       long length = received.getUnsignedIntLE(completeBytes);
       if (length > FRAME_BYTES_MAX) {
-        close("a frame has " + length + " bytes");
+        refuse(length + " bytes");
         return;
       }
       if (received.writerIndex() - completeBytes - Integer.BYTES < length) {
         break;
+      }
+      Optional<String> fault =
+          RemotingEnvelope.fault(
+              received.slice(completeBytes + Integer.BYTES, (int) length), stream.isControl());
+      if (fault.isPresent()) {
+        refuse(fault.get());
+        return;
       }
       completeBytes += Integer.BYTES + (int) length;
     }
@@ -80,6 +96,12 @@ final class RemotingFrames extends ChannelInboundHandlerAdapter {
       channel.config().setAutoRead(false);
       stream.offer(this);
     }
+  }
+
+  private void refuse(String fault) {
+    refusals.warn(
+        "Refused a frame with %s from %s at the inter-node port".formatted(fault, client));
+    close("a frame has " + fault);
   }
 
   /** Hands over the complete frames, and goes on reading. */

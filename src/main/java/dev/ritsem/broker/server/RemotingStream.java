@@ -37,6 +37,8 @@ final class RemotingStream {
   /** Remoting that requires TLS ends every link, and counts each as an unfinished handshake. */
   static final Duration REDIAL_PAUSE = Duration.ofSeconds(1);
 
+  static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
   private final String header;
   private final EventLoop loop;
   private final Function<ChannelHandler, ChannelFuture> dialler;
@@ -48,6 +50,11 @@ final class RemotingStream {
   /** Not null from the dialling until the pause after its end. */
   private @Nullable Channel link;
 
+  /** The links that have ended since the last warning. */
+  private int endedLinks;
+
+  private boolean mayWarn = true;
+
   /**
    * @param dialler connects to remoting, on that event loop
    */
@@ -55,6 +62,10 @@ final class RemotingStream {
     this.header = header;
     this.loop = loop;
     this.dialler = dialler;
+  }
+
+  boolean isControl() {
+    return header.equals(HEADERS.get(0));
   }
 
   void join(RemotingFrames member) {
@@ -79,7 +90,15 @@ final class RemotingStream {
       dialling.addListener(
           result -> {
             if (result.isSuccess()) {
-              dialling.channel().closeFuture().addListener(closed -> ended());
+              warnOfEndedLinks();
+              dialling
+                  .channel()
+                  .closeFuture()
+                  .addListener(
+                      closed -> {
+                        endedLinks++;
+                        ended();
+                      });
               write(dialling.channel(), Unpooled.copiedBuffer(header, StandardCharsets.US_ASCII));
               pass();
             } else {
@@ -88,6 +107,22 @@ final class RemotingStream {
               loop.execute(this::ended);
             }
           });
+    }
+  }
+
+  /** Only once remoting answers again, because a node that stops also ends its links. */
+  private void warnOfEndedLinks() {
+    if (endedLinks > 0 && mayWarn) {
+      log.warn(
+          "Remoting has ended the link for {} messages {} time(s), which closed all inter-node"
+              + " connections without TLS that used it. Either this node requires TLS, or a peer"
+              + " sent an invalid message. Check who can reach the inter-node port",
+          isControl() ? "control" : "ordinary",
+          endedLinks);
+      endedLinks = 0;
+      mayWarn = false;
+      Runnable allow = () -> mayWarn = true;
+      var unused = loop.schedule(allow, WARNING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

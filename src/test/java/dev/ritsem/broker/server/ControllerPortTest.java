@@ -143,14 +143,15 @@ class ControllerPortTest {
 
   @Test
   void remotingGetsNoIncompleteFrameWithoutTlsAndNoFurtherConnection() throws IOException {
+    String frame = ArteryFrame.textOf("a");
     connect(1, "127.0.0.1", "AKKA\2\11\0\0\0cut");
-    connect(2, "127.0.0.1", "AKKA\2\1\0\0\0a");
+    connect(2, "127.0.0.1", "AKKA\2" + frame);
 
     try (Socket link = remoting.accept()) {
       link.setSoTimeout(10_000);
-      assertThat(link.getInputStream().readNBytes(15))
+      assertThat(link.getInputStream().readNBytes(5 + 2 * frame.length()))
           .asString(US_ASCII)
-          .isEqualTo("AKKA\2\1\0\0\0a\1\0\0\0a");
+          .isEqualTo("AKKA\2" + frame + frame);
     }
   }
 

@@ -1,10 +1,13 @@
 package dev.ritsem.broker.server;
 
+import static dev.ritsem.broker.server.ArteryFrame.textOf;
 import static dev.ritsem.broker.server.RemotingFrames.FRAME_BYTES_MAX;
 import static dev.ritsem.broker.server.RemotingRooms.CONNECTIONS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -22,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.helpers.NOPLogger;
 
 /** Connections without TLS, with their rooms and their stream. */
 class RemotingFramesTest {
@@ -29,6 +33,7 @@ class RemotingFramesTest {
 
   private final ManualClock clock = new ManualClock(0);
   private final RemotingRooms rooms = new RemotingRooms(RemotingRooms.BYTES_MIN, clock);
+  private final BoundedLog refusals = new BoundedLog(NOPLogger.NOP_LOGGER, clock);
   private final EmbeddedChannel timers = new EmbeddedChannel();
   private final RemotingStream stream =
       new RemotingStream("AKKA\2", timers.eventLoop(), this::dial);
@@ -39,24 +44,26 @@ class RemotingFramesTest {
   @ValueSource(ints = {FRAME_BYTES_MAX + 1, Integer.MAX_VALUE, -1})
   void refusesALongFrameHoweverTheBytesArrive(int length) {
     EmbeddedChannel channel = connect(SHARED, Unpooled.buffer());
-    ByteBuf bytes = frame("abc").writeIntLE(0).writeIntLE(length);
+    ByteBuf bytes = frame("abc").writeIntLE(length);
     while (bytes.isReadable()) {
       assertThat(channel.isOpen()).isTrue();
       channel.writeInbound(Unpooled.copiedBuffer(bytes.readSlice(1)));
     }
 
     assertThat(channel.isOpen()).isFalse();
-    assertThat(passed()).isEqualTo("AKKA\2\3\0\0\0abc\0\0\0\0");
+    assertThat(passed()).isEqualTo("AKKA\2" + textOf("abc"));
   }
 
   @Test
   void remotingGetsOnlyCompleteFramesOverOneLink() {
-    EmbeddedChannel first = connect(SHARED, frame("a").writeIntLE(2).writeByte('c'));
+    ByteBuf split = frame("cd");
+    EmbeddedChannel first =
+        connect(SHARED, frame("a").writeBytes(split, split.readableBytes() - 1));
     connect(SHARED, frame("b"));
-    first.writeInbound(Unpooled.buffer().writeByte('d'));
+    first.writeInbound(split);
 
     assertThat(links).hasSize(1);
-    assertThat(passed()).isEqualTo("AKKA\2\1\0\0\0a\1\0\0\0b\2\0\0\0cd");
+    assertThat(passed()).isEqualTo("AKKA\2" + textOf("a") + textOf("b") + textOf("cd"));
   }
 
   @Test
@@ -64,13 +71,14 @@ class RemotingFramesTest {
     EmbeddedChannel node = connect(SHARED, Unpooled.buffer());
     setWritable(false);
     node.writeInbound(frame("a"));
-    List<EmbeddedChannel> flood = flood(20, frame("x".repeat(FRAME_BYTES_MAX)));
+    List<EmbeddedChannel> flood =
+        flood(20, frame("x".repeat(Integer.BYTES + FRAME_BYTES_MAX - textOf("").length())));
 
     assertThat(node.config().isAutoRead()).isFalse();
     assertThat(passed()).isEqualTo("AKKA\2");
     assertThat(flood).filteredOn(EmbeddedChannel::isOpen).hasSizeBetween(1, 4);
     setWritable(true);
-    assertThat(passed().substring(0, 5)).isEqualTo("\1\0\0\0a");
+    assertThat(passed()).startsWith(textOf("a"));
     assertThat(node.config().isAutoRead()).isTrue();
   }
 
@@ -146,7 +154,40 @@ class RemotingFramesTest {
     assertThat(before.isOpen()).isFalse();
     assertThat(links).hasSize(1);
     advance(timers, RemotingStream.REDIAL_PAUSE);
-    assertThat(passed()).isEqualTo("AKKA\2\1\0\0\0b");
+    assertThat(passed()).isEqualTo("AKKA\2" + textOf("b"));
+  }
+
+  @Test
+  void anInvalidHeaderClosesOnlyItsConnection() {
+    EmbeddedChannel node = connect(SHARED, frame("a"));
+    ByteBuf invalid = ArteryFrame.to(ArteryFrame.ACTOR + "#x").envelope(new byte[0]);
+
+    EmbeddedChannel attacker = connect(SHARED, frame("b").writeBytes(ArteryFrame.framed(invalid)));
+
+    assertThat(attacker.isOpen()).isFalse();
+    assertThat(node.isOpen()).isTrue();
+    assertThat(passed()).isEqualTo("AKKA\2" + textOf("a"));
+  }
+
+  @Test
+  void theEndsOfLinksAreLoggedRarely() {
+    try (CapturedLog log = new CapturedLog(RemotingStream.class.getName())) {
+      connect(SHARED, frame("a"));
+      endLinkAndRedial();
+      endLinkAndRedial();
+      assertThat(log.lines()).singleElement().asString().contains("ordinary messages 1 time(s)");
+
+      advance(timers, RemotingStream.WARNING_INTERVAL);
+      endLinkAndRedial();
+
+      assertThat(log.lines()).hasSize(2).last().asString().contains("2 time(s)");
+    }
+  }
+
+  private void endLinkAndRedial() {
+    links.get(links.size() - 1).close().syncUninterruptibly();
+    connect(SHARED, frame("a"));
+    advance(timers, RemotingStream.REDIAL_PAUSE);
   }
 
   @Test
@@ -160,7 +201,7 @@ class RemotingFramesTest {
     advance(timers, RemotingStream.REDIAL_PAUSE);
 
     assertThat(refused.isOpen()).isFalse();
-    assertThat(passed()).isEqualTo("AKKA\2\1\0\0\0a");
+    assertThat(passed()).isEqualTo("AKKA\2" + textOf("a"));
   }
 
   private ChannelFuture dial(ChannelHandler handler) {
@@ -202,7 +243,7 @@ class RemotingFramesTest {
   private EmbeddedChannel connect(String from, ByteBuf bytes) {
     EmbeddedChannel channel = new EmbeddedChannel();
     ClientNetwork client = ClientNetwork.of(new InetSocketAddress(from, 0).getAddress());
-    channel.pipeline().addLast(new RemotingFrames(channel, client, stream, rooms));
+    channel.pipeline().addLast(new RemotingFrames(channel, client, stream, rooms, refusals));
     channel.writeInbound(bytes);
     return channel;
   }
@@ -213,9 +254,7 @@ class RemotingFramesTest {
   }
 
   private static ByteBuf frame(String text) {
-    return Unpooled.buffer()
-        .writeIntLE(text.length())
-        .writeBytes(text.getBytes(StandardCharsets.US_ASCII));
+    return ArteryFrame.of(text);
   }
 
   private static ByteBuf incomplete(int bytes) {

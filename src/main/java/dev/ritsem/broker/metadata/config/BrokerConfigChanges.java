@@ -12,6 +12,7 @@ import dev.ritsem.broker.metadata.config.ConfigAlteration.OperationType;
 import dev.ritsem.broker.metadata.config.ConfigEvent.BrokerConfigsChanged;
 import dev.ritsem.broker.metadata.controller.ControllerResult;
 import dev.ritsem.broker.metadata.controller.DuplicateNames;
+import dev.ritsem.broker.metadata.controller.MetadataMemoryLimit;
 import dev.ritsem.broker.metadata.controller.PolicyCheck;
 import dev.ritsem.broker.metadata.controller.PolicyVerdicts;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The controller's logic for changes of dynamic broker configs (KIP-226). */
 final class BrokerConfigChanges {
+  /** Small, because the memory budget never refuses them: they may be the way out of a shortage. */
+  private static final long BYTES_MAX = 2L << 20;
+
   private final DynamicBrokerSettings settings;
 
   BrokerConfigChanges(DynamicBrokerSettings settings) {
@@ -38,10 +42,13 @@ final class BrokerConfigChanges {
       List<BrokerConfigAlteration> alterations,
       boolean validateOnly,
       PolicyVerdicts policies) {
+    checkSize(alterations);
     Set<String> repeated =
         DuplicateNames.in(alterations.stream().map(one -> String.valueOf(one.broker())).toList());
     List<BrokerConfigResult> results = new ArrayList<>();
     List<MetadataEvent> events = new ArrayList<>();
+    MetadataMemoryLimit room =
+        new MetadataMemoryLimit("broker configs", BrokerConfigsImage.of(image)::bytes, BYTES_MAX);
     for (BrokerConfigAlteration alteration : alterations) {
       BrokerId broker = alteration.broker();
       try {
@@ -56,6 +63,7 @@ final class BrokerConfigChanges {
             ConfigOperation.keys(alteration.operations()),
             before,
             after);
+        room.take(BrokerConfigsImage.bytesOf(before), BrokerConfigsImage.bytesOf(after));
         ConfigDifference.addEvent(
             before,
             after,
@@ -68,6 +76,12 @@ final class BrokerConfigChanges {
     }
     RequestLimits.checkEvents(events);
     return new ControllerResult<>(validateOnly ? List.of() : events, results);
+  }
+
+  static void checkSize(List<BrokerConfigAlteration> alterations) {
+    RequestLimits.checkEntries(alterations);
+    RequestLimits.checkText(
+        alterations.stream().mapToLong(one -> ConfigOperation.textOf(one.operations())).sum());
   }
 
   /**

@@ -1,13 +1,15 @@
 package dev.ritsem.broker.metadata.config;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.image.CborFields;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePart;
+import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -15,38 +17,35 @@ import org.jspecify.annotations.Nullable;
  * The dynamic broker configs (KIP-226). A value for a single broker overrides the cluster-wide
  * default, and both override the broker's properties file.
  *
- * @param ofBroker configs of single brokers, registered or not; no map is empty
+ * @param byBroker configs of single brokers, registered or not; none are empty
  * @param ofAll cluster-wide defaults, ordered by key
+ * @param bytes the sum of {@link #bytesOf} for the defaults and all brokers
  */
 public record BrokerConfigsImage(
-    SortedMap<BrokerId, Map<String, String>> ofBroker, Map<String, String> ofAll) {
+    PersistentMap<BrokerId, ConfigsOfBroker> byBroker, Map<String, String> ofAll, long bytes) {
   /** The configs of brokers in an image. */
   public static final ImagePart<BrokerConfigsImage> PART =
       ImagePart.ofList(
           "brokerConfigs",
-          new BrokerConfigsImage(new TreeMap<>(), Map.of()),
+          new BrokerConfigsImage(PersistentMap.empty(), Map.of(), 0),
           ConfigsOfBroker.class,
           BrokerConfigsImage::all,
           BrokerConfigsImage::of,
           ConfigEvent.FORMATS_OF_BROKERS);
 
+  /** What a broker with configs takes in the heap, besides their text. */
+  private static final int BROKER_BYTES = 500;
+
   /**
    * The stored configs of one broker.
    *
    * @param broker null for the cluster-wide defaults
+   * @param configs ordered by key
    */
-  private record ConfigsOfBroker(@Nullable BrokerId broker, Map<String, String> configs) {}
-
-  public BrokerConfigsImage {
-    SortedMap<BrokerId, Map<String, String>> copies = new TreeMap<>();
-    ofBroker.forEach(
-        (id, configs) -> {
-          if (!configs.isEmpty()) {
-            copies.put(id, Collections.unmodifiableMap(new TreeMap<>(configs)));
-          }
-        });
-    ofBroker = Collections.unmodifiableSortedMap(copies);
-    ofAll = Collections.unmodifiableMap(new TreeMap<>(ofAll));
+  public record ConfigsOfBroker(@Nullable BrokerId broker, Map<String, String> configs) {
+    public ConfigsOfBroker {
+      configs = Collections.unmodifiableMap(new TreeMap<>(configs));
+    }
   }
 
   public static BrokerConfigsImage of(ClusterImage image) {
@@ -56,7 +55,7 @@ public record BrokerConfigsImage(
   private List<ConfigsOfBroker> all() {
     List<ConfigsOfBroker> all = new ArrayList<>();
     all.add(new ConfigsOfBroker(null, ofAll));
-    ofBroker.forEach((broker, configs) -> all.add(new ConfigsOfBroker(broker, configs)));
+    all.addAll(byBroker.values());
     return all;
   }
 
@@ -68,13 +67,22 @@ public record BrokerConfigsImage(
     return image;
   }
 
+  /** The brokers that have configs of their own, in order. */
+  public List<BrokerId> brokers() {
+    return byBroker.values().stream().map(one -> Objects.requireNonNull(one.broker())).toList();
+  }
+
   /**
    * The configs set for one broker, or the cluster-wide defaults.
    *
    * @param broker null for the cluster-wide defaults
    */
   public Map<String, String> configs(@Nullable BrokerId broker) {
-    return broker == null ? ofAll : ofBroker.getOrDefault(broker, Map.of());
+    if (broker == null) {
+      return ofAll;
+    }
+    ConfigsOfBroker own = byBroker.get(broker);
+    return own == null ? Map.of() : own.configs();
   }
 
   /** The effective dynamic value at a broker; null if none is set. */
@@ -84,11 +92,17 @@ public record BrokerConfigsImage(
   }
 
   BrokerConfigsImage with(@Nullable BrokerId broker, Map<String, String> configs) {
+    ConfigsOfBroker next = new ConfigsOfBroker(broker, configs);
+    long nextBytes = bytes - bytesOf(configs(broker)) + bytesOf(configs);
     if (broker == null) {
-      return new BrokerConfigsImage(ofBroker, configs);
+      return new BrokerConfigsImage(byBroker, next.configs(), nextBytes);
     }
-    SortedMap<BrokerId, Map<String, String>> next = new TreeMap<>(ofBroker);
-    next.put(broker, configs);
-    return new BrokerConfigsImage(next, ofAll);
+    return new BrokerConfigsImage(
+        configs.isEmpty() ? byBroker.remove(broker) : byBroker.put(broker, next), ofAll, nextBytes);
+  }
+
+  /** What the configs of a broker count toward their limit. */
+  static long bytesOf(Map<String, String> configs) {
+    return configs.isEmpty() ? 0 : BROKER_BYTES + CborFields.bytesMax(configs);
   }
 }

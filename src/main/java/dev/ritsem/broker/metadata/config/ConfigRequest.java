@@ -7,7 +7,12 @@ import java.util.List;
 public sealed interface ConfigRequest<R> extends ControllerRequest<R> {
   /** Changes dynamic broker configs ({@link DynamicBrokerSettings}). */
   record AlterBrokerConfigs(List<BrokerConfigAlteration> alterations, boolean validateOnly)
-      implements ConfigRequest<List<BrokerConfigResult>> {}
+      implements ConfigRequest<List<BrokerConfigResult>> {
+    @Override
+    public void checkSize() {
+      BrokerConfigChanges.checkSize(alterations);
+    }
+  }
 
   /** Changes the configs of groups, which override the brokers' settings. */
   record AlterGroupConfigs(List<GroupConfigAlteration> alterations, boolean validateOnly)

@@ -9,11 +9,12 @@ import java.util.function.LongSupplier;
  * so no user may let it grow without a limit.
  */
 public final class MetadataMemoryLimit {
-  /** The limit for each kind, as stored. */
+  /** The limit for most kinds, as stored. */
   public static final long BYTES_MAX = 16L << 20;
 
   private final String kind;
   private final LongSupplier used;
+  private final long bytesMax;
 
   /** Negative until something grows. */
   private long bytes = -1;
@@ -23,6 +24,12 @@ public final class MetadataMemoryLimit {
    * @param used counts what the image has; called at most once
    */
   public MetadataMemoryLimit(String kind, LongSupplier used) {
+    this(kind, used, BYTES_MAX);
+  }
+
+  /** The same with another limit, in whole megabytes. */
+  public MetadataMemoryLimit(String kind, LongSupplier used, long bytesMax) {
+    this.bytesMax = bytesMax;
     this.kind = kind;
     this.used = used;
   }
@@ -37,11 +44,11 @@ public final class MetadataMemoryLimit {
       return;
     }
     bytes = bytes < 0 ? used.getAsLong() : bytes;
-    if (bytes + bytesAfter - bytesBefore > BYTES_MAX) {
+    if (bytes + bytesAfter - bytesBefore > bytesMax) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
           "The %s would exceed the metadata limit of %s MB. Remove some first."
-              .formatted(kind, BYTES_MAX >> 20));
+              .formatted(kind, bytesMax >> 20));
     }
     bytes += bytesAfter - bytesBefore;
   }

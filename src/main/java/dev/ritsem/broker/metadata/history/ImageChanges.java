@@ -289,13 +289,10 @@ public final class ImageChanges {
     }
     differences(before.ofAll(), after.ofAll(), this::isSecret)
         .forEach(text -> add("config", "all nodes", text));
-    TreeSet<BrokerId> ids = new TreeSet<>(before.ofBroker().keySet());
-    ids.addAll(after.ofBroker().keySet());
+    TreeSet<BrokerId> ids = new TreeSet<>(before.brokers());
+    ids.addAll(after.brokers());
     for (BrokerId id : ids) {
-      differences(
-              before.ofBroker().getOrDefault(id, Map.of()),
-              after.ofBroker().getOrDefault(id, Map.of()),
-              this::isSecret)
+      differences(before.configs(id), after.configs(id), this::isSecret)
           .forEach(text -> add("config", "node " + id, text));
     }
   }

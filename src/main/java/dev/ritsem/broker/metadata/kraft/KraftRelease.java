@@ -100,9 +100,9 @@ public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
       TopicsImage.of(image).all().forEach(this::topic);
       BrokerConfigsImage brokers = BrokerConfigsImage.of(image);
       configs(KraftMetadata.BROKER, "", "all brokers", brokers.ofAll());
-      brokers
-          .ofBroker()
-          .forEach((id, own) -> configs(KraftMetadata.BROKER, id.toString(), "broker " + id, own));
+      for (BrokerId id : brokers.brokers()) {
+        configs(KraftMetadata.BROKER, id.toString(), "broker " + id, brokers.configs(id));
+      }
       GroupConfigsImage.of(image)
           .all()
           .forEach(

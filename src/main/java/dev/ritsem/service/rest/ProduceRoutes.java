@@ -262,7 +262,7 @@ record ProduceRoutes(
           TOO_LONG,
           String.format(
               Locale.ROOT,
-              "The keys and values exceed %,d bytes in total: send fewer records per request",
+              "The keys, values and headers exceed %,d bytes in total: send fewer records per request",
               BODY_BYTES_MAX));
     }
     return (int) Math.max(sentBytes, stored);

@@ -212,9 +212,19 @@ class RestPermissionsTest {
     awaitAsserted(() -> assertThat(get(first).body()).contains("\"valueBase64\":\"AAAAAAEA\""));
   }
 
-  /** The key counts for each record; the bodies alone stay below the quota. */
   @Test
-  void aUserAboveTheQuotaHasToWait() throws Exception {
+  void theHeadersOfARecordCountTowardTheQuota() throws Exception {
+    limitWritesTo(100);
+    HttpRequest.Builder event =
+        asAda("/topics/orders/records")
+            .headers("ce-specversion", "1.0", "ce-id", "1", "ce-source", "s", "ce-type", "t")
+            .header("ce-padding", "x".repeat(15_000))
+            .POST(BodyPublishers.noBody());
+
+    awaitAsserted(() -> assertThat(send(event).statusCode()).isEqualTo(429));
+  }
+
+  private void limitWritesTo(double bytesPerSecond) throws Exception {
     allow(AclOperation.WRITE, "orders");
     awaitAsserted(() -> assertThat(write("orders", "a").statusCode()).isEqualTo(200));
     admin
@@ -222,9 +232,15 @@ class RestPermissionsTest {
             List.of(
                 new ClientQuotaAlteration(
                     new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ada")),
-                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1_000.0)))))
+                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytesPerSecond)))))
         .all()
         .get(LIMIT_S, TimeUnit.SECONDS);
+  }
+
+  /** The key counts for each record; the bodies alone stay below the quota. */
+  @Test
+  void aUserAboveTheQuotaHasToWait() throws Exception {
+    limitWritesTo(1_000);
 
     // One request is so far above the quota that the next one is refused instead of delayed.
     awaitAsserted(

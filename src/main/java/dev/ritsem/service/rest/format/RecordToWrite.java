@@ -3,6 +3,7 @@ package dev.ritsem.service.rest.format;
 import dev.ritsem.wire.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +32,16 @@ public record RecordToWrite(
     return RECORD_BYTES + headers.size() * HEADER_BYTES;
   }
 
-  /** The size of key and value. */
+  /** The size of key, value and headers. */
   public long bytes() {
-    return (key == null ? 0L : key.remaining()) + (value == null ? 0 : value.remaining());
+    long bytes = sizeOf(key) + sizeOf(value);
+    for (RecordHeader header : headers) {
+      bytes += Utils.utf8Length(header.key()) + sizeOf(header.value());
+    }
+    return bytes;
+  }
+
+  private static long sizeOf(@Nullable ByteBuffer part) {
+    return part == null ? 0 : part.remaining();
   }
 }

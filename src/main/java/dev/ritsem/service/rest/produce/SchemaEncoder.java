@@ -268,7 +268,7 @@ public final class SchemaEncoder {
               TOO_LONG,
               String.format(
                   Locale.ROOT,
-                  "The encoded keys and values exceed %,d bytes in total: send fewer records per request",
+                  "The encoded records exceed %,d bytes in total: send fewer records per request",
                   ENCODED_BYTES_MAX));
         }
         keep(encoded);

@@ -47,6 +47,7 @@ public final class RecordResender {
 
   private final ClusterClient cluster;
   private final RecordWriter writer;
+  private final RecentMetadata metadata;
   private final Executor threads;
   private final PeakMemory memory;
 
@@ -59,6 +60,7 @@ public final class RecordResender {
     this.cluster = cluster;
     this.threads = threads;
     this.writer = new RecordWriter(cluster, clock);
+    this.metadata = new RecentMetadata(cluster, clock);
   }
 
   /**
@@ -126,7 +128,7 @@ public final class RecordResender {
   private CompletionStage<RecordPlace> write(
       String topic, @Nullable Integer partition, Content content) {
     memory.hold(PeakMemory.Buffer.RESENT, content.bytesWhileWritten());
-    return writer.write(topic, partition, content);
+    return metadata.of(topic).thenCompose(known -> writer.write(known, topic, partition, content));
   }
 
   private static DeadLetterOrigin expectedOrigin(RecordPlace place, LogRecord letter, ToOrigin to) {
@@ -176,9 +178,9 @@ public final class RecordResender {
   }
 
   private CompletionStage<LogRecord> read(RecordPlace place) {
-    return cluster
-        .metadata(List.of(place.topic()))
-        .thenCompose(metadata -> fetch(metadata, place))
+    return metadata
+        .of(place.topic())
+        .thenCompose(known -> fetch(known, place))
         .thenApplyAsync(fetched -> find(fetched, place), threads)
         .exceptionallyCompose(
             failure ->
@@ -192,13 +194,13 @@ public final class RecordResender {
     return new OffsetOutOfRangeException("There is no record at %s.".formatted(place));
   }
 
-  private CompletionStage<FetchedBatches> fetch(MetadataResponseData metadata, RecordPlace place) {
-    BrokerId leader = ClusterClient.leader(metadata, place.in());
+  private CompletionStage<FetchedBatches> fetch(MetadataResponseData known, RecordPlace place) {
+    BrokerId leader = ClusterClient.leader(known, place.in());
     memory.hold(PeakMemory.Buffer.RESENT, READING_BYTES);
     Source source =
         new Source(
             place.topic(),
-            metadata.topics().find(place.topic()).topicId(),
+            known.topics().find(place.topic()).topicId(),
             place.partition(),
             leader.value());
     return cluster

@@ -63,20 +63,22 @@ public final class RecordWriter {
       String topic, @Nullable Integer partition, Content content) {
     return cluster
         .metadata(List.of(topic))
-        .thenCompose(
-            metadata -> {
-              TopicPartition to =
-                  new TopicPartition(
-                      topic,
-                      partition == null ? partitionOf(content.key(), metadata, topic) : partition);
-              return cluster
-                  .at(
-                      ClusterClient.leader(metadata, to),
-                      ApiKeys.PRODUCE,
-                      request(metadata, to, content),
-                      ProduceResponseData.class)
-                  .thenApply(response -> written(response, to));
-            });
+        .thenCompose(metadata -> write(metadata, topic, partition, content));
+  }
+
+  /** The same with metadata of the topic that the caller has. */
+  CompletionStage<RecordPlace> write(
+      MetadataResponseData metadata, String topic, @Nullable Integer partition, Content content) {
+    TopicPartition to =
+        new TopicPartition(
+            topic, partition == null ? partitionOf(content.key(), metadata, topic) : partition);
+    return cluster
+        .at(
+            ClusterClient.leader(metadata, to),
+            ApiKeys.PRODUCE,
+            request(metadata, to, content),
+            ProduceResponseData.class)
+        .thenApply(response -> written(response, to));
   }
 
   /** Records without a key may go anywhere. */

@@ -8,6 +8,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.UserThreads;
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
@@ -20,7 +21,9 @@ import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +34,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.TimestampType;
@@ -51,6 +57,7 @@ class RecordActionsTest {
   private final MemoryBudget memory = new MemoryBudget(10_000_000);
   private CompletableFuture<ApiMessage> response = new CompletableFuture<>();
   private BrokerClient brokers = (broker, api, request, version) -> response;
+  private Clock clock = SystemClock.INSTANCE;
   private final ServiceContext node =
       (ServiceContext)
           Proxy.newProxyInstance(
@@ -59,7 +66,7 @@ class RecordActionsTest {
               (self, method, arguments) ->
                   switch (method.getName()) {
                     case "nodeId" -> new BrokerId(1);
-                    case "clock" -> SystemClock.INSTANCE;
+                    case "clock" -> clock;
                     case "memory" -> memory;
                     case "brokersOf" -> brokers;
                     default -> throw new AssertionError(method);
@@ -162,6 +169,33 @@ class RecordActionsTest {
 
     assertThat(failureOf(() -> resend(0))).hasMessageContaining("Try again");
     assertThat(failureOf(() -> resend(END))).hasMessageContaining("There is no record");
+  }
+
+  /** Each response stays charged until the request ends, and that of a wide topic is large. */
+  @Test
+  void aResendDoesNotAskForTheMetadataOfEachRecord() {
+    clock = new ManualClock(0);
+    serve(Compression.NONE, 1, 1);
+    ProduceResponseData stored = new ProduceResponseData();
+    stored
+        .responses()
+        .add(
+            new TopicProduceResponse()
+                .setPartitionResponses(List.of(new PartitionProduceResponse())));
+    response.complete(stored);
+    List<ApiKeys> sent = new ArrayList<>();
+    BrokerClient cluster = brokers;
+    brokers =
+        (broker, api, request, version) -> {
+          sent.add(api);
+          return cluster.send(broker, api, request, version);
+        };
+
+    String records = String.join(",", Collections.nCopies(50, "{\"partition\":0,\"offset\":0}"));
+    run(1, "{\"to\":\"orders\",\"records\":[%s]}".formatted(records)).join();
+
+    assertThat(Collections.frequency(sent, ApiKeys.PRODUCE)).isEqualTo(50);
+    assertThat(Collections.frequency(sent, ApiKeys.METADATA)).isOne();
   }
 
   private static HttpException failureOf(Supplier<CompletableFuture<?>> action) {

@@ -22,7 +22,8 @@ import java.util.function.BooleanSupplier;
  * client, and checks the login again.
  */
 final class ChannelEventStream implements EventStream {
-  private static final long CHECK_S = 15;
+  static final long CHECK_S = 15;
+
   private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.UTF_8);
 
   private final Channel channel;

@@ -15,7 +15,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.CodecException;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -23,7 +22,6 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -332,7 +330,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       CompletionStage<? extends HttpReply> reply =
           HttpUsers.changesSession(request)
               ? parts.users().changeSession(request, visitor, placeFor(context, visitor, head))
-              : answer(context, request, visitor, head);
+              : answer(context, request, responder, visitor, head);
       Callbacks.onComplete(
           reply,
           (answered, failure) -> {
@@ -400,6 +398,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private CompletionStage<? extends HttpReply> answer(
       ChannelHandlerContext context,
       HttpRequest request,
+      HttpResponder responder,
       HttpCredentials visitor,
       RequestHead head) {
     QueryStringDecoder uri =
@@ -455,7 +454,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 parts.authorizer() == null || path.permission() == null
                     ? context.executor()
                     : workers());
-    return handle(context, request, path, call)
+    return handle(context, request, responder, path, call)
         .thenApply(
             reply -> {
               Objects.requireNonNull(work).keep(reply);
@@ -521,12 +520,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private CompletionStage<HttpReply> handle(
       ChannelHandlerContext context,
       HttpRequest request,
+      HttpResponder responder,
       HttpRoute path,
       CompletionStage<HttpCall> call) {
     if (path.body().inParts()) {
       return call.thenApplyAsync(
               known -> {
-                sendContinue(context, request);
+                responder.askForBody();
                 return known;
               },
               context.executor())
@@ -539,7 +539,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     return path.body().bytesMax() > 0
         ? call.thenComposeAsync(
-            known -> withBody(context, request, path, known), context.executor())
+            known -> withBody(context, request, responder, path, known), context.executor())
         : call.thenComposeAsync(known -> withoutBody(path, known), workers());
   }
 
@@ -569,7 +569,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Only now the client may send its body. */
   private CompletionStage<HttpReply> withBody(
-      ChannelHandlerContext context, HttpRequest request, HttpRoute path, HttpCall call) {
+      ChannelHandlerContext context,
+      HttpRequest request,
+      HttpResponder responder,
+      HttpRoute path,
+      HttpCall call) {
     long announced = HttpUtil.getContentLength(request, 0L);
     if (announced > path.body().bytesMax()) {
       throw HttpException.tooLong(path.body().bytesMax());
@@ -583,7 +587,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             (int) announced,
             parts.bodies().claim(call.owner(), 0, () -> loseBody(context)));
     body = arriving;
-    sendContinue(context, request);
+    responder.askForBody();
     context.channel().config().setAutoRead(true);
     return arriving
         .whole()
@@ -622,14 +626,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     evict(context);
   }
 
-  private static void sendContinue(ChannelHandlerContext context, HttpRequest request) {
-    if (HttpUtil.is100ContinueExpected(request)) {
-      var unused =
-          context.writeAndFlush(
-              new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
-    }
-  }
-
   private void respond(
       ChannelHandlerContext context,
       HttpResponder responder,
@@ -644,7 +640,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       responder.send(text);
     } else if (reply instanceof HttpReply.Dialogue parted) {
       dialogue = new StreamedExchange(context, responder, parted, responseTasks, claim(context, 0));
-      dialogue.begin();
+      dialogue.begin(() -> parts.users().mayStay(visitor));
     } else if (reply instanceof HttpReply.Events events) {
       stream(context, responder, events, visitor);
     } else {

@@ -68,6 +68,9 @@ final class HttpResponder {
   /** Whether the connection stays open after the response. */
   private boolean keepAlive;
 
+  /** Whether the client waits for status 100. Without it, it may or may not send its body. */
+  private boolean awaitsContinue;
+
   /**
    * @param workers write the parts of long texts
    * @param onEnd called when the response has been sent, or cannot be; whether the connection can
@@ -82,6 +85,7 @@ final class HttpResponder {
     this.workers = workers;
     this.onEnd = onEnd;
     this.keepAlive = HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
+    this.awaitsContinue = HttpUtil.is100ContinueExpected(request);
     this.knowsChunks = request.protocolVersion().compareTo(HttpVersion.HTTP_1_1) >= 0;
   }
 
@@ -109,6 +113,16 @@ final class HttpResponder {
                 headers,
                 "Access-Control-Max-Age",
                 "3600")));
+  }
+
+  /** Tells a client that waits for it to send its body. */
+  void askForBody() {
+    if (awaitsContinue) {
+      awaitsContinue = false;
+      var unused =
+          context.writeAndFlush(
+              new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
   }
 
   /** The connection closes after the response. */
@@ -186,6 +200,7 @@ final class HttpResponder {
         .headers()
         .set(HttpHeaderNames.CONTENT_TYPE, type)
         .set(HttpHeaderNames.CACHE_CONTROL, NOT_STORED);
+    keepAlive &= !awaitsContinue;
     HttpUtil.setKeepAlive(response, keepAlive);
   }
 

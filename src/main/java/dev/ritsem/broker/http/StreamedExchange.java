@@ -1,6 +1,7 @@
 package dev.ritsem.broker.http;
 
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.broker.http.HttpReply.BodyPart;
 import dev.ritsem.broker.http.HttpReply.PartReply;
@@ -13,13 +14,20 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The course of a {@link HttpReply.Dialogue}: takes one part of the body after the other, and sends
  * what is responded to it. On the event loop.
  */
 final class StreamedExchange {
+  private static final Logger log = LoggerFactory.getLogger(StreamedExchange.class);
+
   private final ChannelHandlerContext context;
   private final HttpResponder responder;
   private final Executor workers;
@@ -30,6 +38,8 @@ final class StreamedExchange {
 
   /** What is kept of the body. */
   private int heldBytes;
+
+  private @Nullable ScheduledFuture<?> loginChecks;
 
   /**
    * @param memory gets the bytes that are kept, and those that the client has not received
@@ -47,10 +57,34 @@ final class StreamedExchange {
     this.memory = memory;
   }
 
-  /** Receives the first part. */
-  void begin() {
+  /**
+   * Receives the first part.
+   *
+   * @param mayStay whether the user may still log in; may block
+   */
+  void begin(BooleanSupplier mayStay) {
+    loginChecks =
+        context
+            .executor()
+            .scheduleWithFixedDelay(
+                PeriodicTask.of("check the login of a stream", () -> checkLogin(mayStay)),
+                ChannelEventStream.CHECK_S,
+                ChannelEventStream.CHECK_S,
+                TimeUnit.SECONDS);
     responder.beginParts(Objects.requireNonNull(dialogue).type());
     context.channel().config().setAutoRead(true);
+  }
+
+  private void checkLogin(BooleanSupplier mayStay) {
+    Callbacks.onComplete(
+        CompletableFuture.completedFuture(mayStay)
+            .thenApplyAsync(BooleanSupplier::getAsBoolean, workers),
+        (stays, failure) -> {
+          if (!Boolean.TRUE.equals(stays)) {
+            log.debug("Closing a stream whose login was not confirmed", failure);
+            var unused = context.close();
+          }
+        });
   }
 
   /** Takes the next part; no other one comes until it is answered. */
@@ -104,5 +138,8 @@ final class StreamedExchange {
   void end() {
     dialogue = null;
     memory.release();
+    if (loginChecks != null) {
+      loginChecks.cancel(false);
+    }
   }
 }

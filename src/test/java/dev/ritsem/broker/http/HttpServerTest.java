@@ -377,6 +377,22 @@ class HttpServerTest {
     }
   }
 
+  /** The client may or may not send the body now, so the next bytes would be ambiguous. */
+  @Test
+  void aRefusalInsteadOfContinueClosesTheConnection() throws Exception {
+    try (Socket socket = connect(port)) {
+      send(
+          socket,
+          "PUT /api/topics/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 20000000\r\nExpect: 100-continue\r\n\r\n");
+      BufferedReader lines =
+          new BufferedReader(
+              new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+
+      assertThat(lines.readLine()).startsWith("HTTP/1.1 413");
+      assertThat(lines.lines().takeWhile(line -> !line.isEmpty())).contains("connection: close");
+    }
+  }
+
   private String put(String body) throws IOException {
     try (Socket socket = connect(port)) {
       send(

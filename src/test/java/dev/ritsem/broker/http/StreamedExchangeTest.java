@@ -20,10 +20,33 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class StreamedExchangeTest {
+  @Test
+  void aStreamIsClosedSoonAfterItsLoginStopsWorking() {
+    EmbeddedChannel channel = new EmbeddedChannel(new ChannelOutboundHandlerAdapter());
+    channel.freezeTime();
+    AtomicBoolean mayStay = new AtomicBoolean(true);
+    exchange(
+            channel.pipeline().lastContext(),
+            new SharedBudget<>(1_000),
+            part -> new CompletableFuture<>())
+        .begin(mayStay::get);
+    channel.advanceTimeBy(ChannelEventStream.CHECK_S, TimeUnit.SECONDS);
+    channel.runPendingTasks();
+    assertThat(channel.isOpen()).isTrue();
+
+    mayStay.set(false);
+    channel.advanceTimeBy(ChannelEventStream.CHECK_S, TimeUnit.SECONDS);
+    channel.runPendingTasks();
+
+    assertThat(channel.isOpen()).isFalse();
+  }
+
   @Test
   void aPartOfTheResponseIsChargedUntilItIsSent() {
     List<ChannelPromise> unsent = new ArrayList<>();

@@ -1,6 +1,8 @@
 package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.IdleThreads;
@@ -216,11 +218,22 @@ public final class BalanceFeature implements Feature {
                 },
                 thread);
       } else if (step instanceof Advance advance) {
-        return node.controller().ask(advance.request()).thenApply(state -> true);
+        return node.controller()
+            .ask(advance.request())
+            .whenCompleteAsync((state, failure) -> reportRefusal(failure), thread)
+            .thenApply(state -> true);
       } else if (step instanceof Wait wait) {
         report(wait.status());
       }
       return CompletableFuture.completedFuture(status.phase() == Phase.MOVING);
+    }
+
+    /** A node has no room for the next moves. */
+    private void reportRefusal(@Nullable Throwable failure) {
+      if (CompletionCause.ofNullable(failure) instanceof WireException refusal
+          && refusal.error() == ErrorCode.POLICY_VIOLATION) {
+        report(new BalancerStatus(Phase.STUCK, String.valueOf(refusal.getMessage())));
+      }
     }
 
     private void report(BalancerStatus now) {

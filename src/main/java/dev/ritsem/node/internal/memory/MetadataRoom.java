@@ -34,8 +34,9 @@ import java.util.function.ToLongFunction;
 
 /**
  * The controller's limit on what users add to the metadata: it must fit into a snapshot and, with
- * their replicas, into every node. Internal topics, administration and changes that add nothing
- * always pass. Used by one thread at a time.
+ * their replicas, into every node. Internal topics of an ordinary size, administration and changes
+ * that add nothing always pass, except for what {@link ReassignmentRoom} refuses. Used by one
+ * thread at a time.
  */
 public final class MetadataRoom implements GrowthLimit {
   /** What users may fill of the quorum's 63 MB for a snapshot. Without one, its log only grows. */
@@ -58,6 +59,9 @@ public final class MetadataRoom implements GrowthLimit {
 
   /** What a new controller admits in all before it has the reports, so that few requests fail. */
   private static final long UNREPORTED_BYTES_MAX = 2L << 20;
+
+  /** Twice the default. Clients can create and extend internal topics too, on any node. */
+  private static final int INTERNAL_PARTITIONS_MAX = 100;
 
   private final Function<BrokerId, Optional<NodeRoom>> reports;
   private final Settings settings;
@@ -90,6 +94,7 @@ public final class MetadataRoom implements GrowthLimit {
     if (events.isEmpty()) {
       return;
     }
+    new ReassignmentRoom(reports).check(image, request, events);
     if (request instanceof CreateDelegationToken create) {
       new TokenRoom(smallestRoom(image), snapshotBytesMax)
           .check(
@@ -223,11 +228,13 @@ public final class MetadataRoom implements GrowthLimit {
       List<MetadataEvent> events, ClusterImage image) {
     Map<BrokerId, Long> added = new TreeMap<>();
     for (MetadataEvent event : events) {
-      if (event instanceof TopicCreated created && !isInternal(created.topic())) {
+      if (event instanceof TopicCreated created
+          && !hasReserve(created.topic().name(), created.topic().partitions().size())) {
         add(created.topic().name(), created.topic().partitions(), added);
       } else if (event instanceof PartitionsCreated created) {
         TopicImage topic = TopicsImage.of(image).find(created.topicId());
-        if (topic == null || !isInternal(topic)) {
+        if (topic == null
+            || !hasReserve(topic.name(), topic.partitions().size() + created.partitions().size())) {
           add(topic == null ? "" : topic.name(), created.partitions(), added);
         }
       }
@@ -245,6 +252,11 @@ public final class MetadataRoom implements GrowthLimit {
 
   private static boolean isInternal(TopicImage topic) {
     return SystemTopics.isManagedByBrokers(topic.name());
+  }
+
+  /** Whether the replicas of a topic with so many partitions need no room. */
+  static boolean hasReserve(String topic, int partitions) {
+    return SystemTopics.isManagedByBrokers(topic) && partitions <= INTERNAL_PARTITIONS_MAX;
   }
 
   /** What the replicas of a broker take when all are active. */

@@ -41,7 +41,8 @@ class MetadataRoomSnapshotTest {
   @Test
   void internalTopicsAndChangesThatAddNothingPassWithoutRoom() {
     fill();
-    commit(creationOf(SystemTopics.CONSUMER_OFFSETS, 200));
+    commit(creationOf(SystemTopics.CONSUMER_OFFSETS, 100));
+    commit(creationOf(SystemTopics.TRANSACTION_STATE, 100));
 
     commit(setting("t0", "retention.ms", "1000"));
     assertThatThrownBy(() -> commit(setting("t0", "min.insync.replicas", "1")))

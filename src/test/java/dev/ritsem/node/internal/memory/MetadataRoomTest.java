@@ -11,6 +11,8 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.MemoryUse;
+import dev.ritsem.broker.metadata.balance.BalanceImage;
+import dev.ritsem.broker.metadata.balance.BalanceRequest.AdvanceBalance;
 import dev.ritsem.broker.metadata.broker.NodeRoom;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
@@ -30,12 +32,14 @@ import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.testing.ReplicasInMemory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class MetadataRoomTest {
@@ -154,6 +158,59 @@ class MetadataRoomTest {
     commit(secondPartitionOn(CROWDED, SystemTopics.CONSUMER_OFFSETS));
     NewReassignment move = new NewReassignment(new TopicPartition("b", 0), List.of(CROWDED));
     commit(new AlterReassignments(List.of(move), false));
+  }
+
+  /** Clients may create these topics too, and assign their partitions to any node. */
+  @Test
+  void aWideInternalTopicNeedsRoomLikeAnyOther() {
+    assertRefused(creationOn(CROWDED, SystemTopics.SHARE_GROUP_STATE, 200));
+
+    commit(creationOn(CROWDED, SystemTopics.SCHEMAS, 1));
+    assertRefused(
+        new CreatePartitions(
+            List.of(
+                new NewPartitions(
+                    SystemTopics.SCHEMAS, 200, Collections.nCopies(199, List.of(CROWDED)))),
+            false,
+            null));
+  }
+
+  @Test
+  void reassignmentsMayFillAQuarterMoreThanCreations() {
+    commit(creationOn(CROWDED, "a", 128));
+    commit(creationOn(OTHER, "b", 100));
+
+    assertRefused(moves("b", 0, 33, List.of(OTHER, CROWDED)));
+    commit(moves("b", 0, 32, List.of(OTHER, CROWDED)));
+    assertRefused(moves("b", 32, 33, List.of(CROWDED)));
+    assertRefused(
+        new AdvanceBalance(
+            BalanceImage.of(cluster.image),
+            moves("b", 32, 33, List.of(CROWDED)).reassignments(),
+            List.of(),
+            List.of(),
+            false));
+  }
+
+  @Test
+  void anOverfullNodeGivesReplicasAwayAndTakesThoseOfInternalTopics() {
+    commit(creationOn(OTHER, "a", 1));
+    cluster.commit(cluster.core.decide(cluster.image, creationOn(CROWDED, "b", 200)));
+    commit(creationOn(OTHER, SystemTopics.CONSUMER_OFFSETS, 50));
+
+    assertRefused(moves("a", 0, 1, List.of(CROWDED)));
+    commit(moves("b", 0, 10, List.of(OTHER)));
+    commit(moves("b", 0, 10, null));
+    commit(moves(SystemTopics.CONSUMER_OFFSETS, 0, 50, List.of(OTHER, CROWDED)));
+  }
+
+  private static AlterReassignments moves(
+      String topic, int from, int to, @Nullable List<Integer> brokers) {
+    return new AlterReassignments(
+        IntStream.range(from, to)
+            .mapToObj(index -> new NewReassignment(new TopicPartition(topic, index), brokers))
+            .toList(),
+        true);
   }
 
   @Test

@@ -149,7 +149,14 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
    * @param partitions null for all; the results then omit partitions that need no election
    */
   record ElectLeaders(ElectionType type, @Nullable List<TopicPartition> partitions)
-      implements TopicRequest<List<PartitionResult>> {}
+      implements TopicRequest<List<PartitionResult>> {
+    @Override
+    public void checkSize() {
+      if (partitions != null) {
+        RequestLimits.checkEntries(partitions);
+      }
+    }
+  }
 
   /**
    * Starts or cancels reassignments (KIP-455). They complete after the response, when the added

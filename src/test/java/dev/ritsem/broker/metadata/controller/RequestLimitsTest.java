@@ -3,9 +3,11 @@ package dev.ritsem.broker.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigRequest.AlterGroupConfigs;
 import dev.ritsem.broker.metadata.config.GroupConfigAlteration;
+import dev.ritsem.broker.metadata.topic.ElectionType;
 import dev.ritsem.broker.metadata.topic.NewPartitions;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicRef;
@@ -13,6 +15,7 @@ import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
+import dev.ritsem.broker.metadata.topic.TopicRequest.ElectLeaders;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,15 @@ class RequestLimitsTest {
         new AlterTopicConfigs(tooMany(ConfigAlteration.incremental("a", List.of())), false));
     assertRefused(
         new AlterGroupConfigs(tooMany(new GroupConfigAlteration("a", List.of(), false)), false));
+  }
+
+  /** Each gets an error message of its own, which repeats the topic's name. */
+  @Test
+  void anElectionNamesALimitedNumberOfPartitions() {
+    ElectLeaders request =
+        new ElectLeaders(ElectionType.PREFERRED, tooMany(new TopicPartition("a", 0)));
+
+    assertThatThrownBy(request::checkSize).hasMessageContaining("excessively large");
   }
 
   @Test

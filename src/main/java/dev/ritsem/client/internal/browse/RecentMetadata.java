@@ -3,10 +3,10 @@ package dev.ritsem.client.internal.browse;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.message.MetadataResponseData;
 
 /** The metadata of topics for a series of single records, so that not each asks. Thread-safe. */
@@ -16,21 +16,22 @@ final class RecentMetadata {
 
   private final ClusterClient cluster;
   private final Clock clock;
-  private final Map<String, CompletionStage<MetadataResponseData>> byTopic = new HashMap<>();
-  private long clearedNanos;
+  private final Map<String, Asked> byTopic = new ConcurrentHashMap<>();
+
+  private record Asked(long nanos, CompletionStage<MetadataResponseData> response) {}
 
   RecentMetadata(ClusterClient cluster, Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
-    this.clearedNanos = clock.nanoTime();
   }
 
-  synchronized CompletionStage<MetadataResponseData> of(String topic) {
+  CompletionStage<MetadataResponseData> of(String topic) {
     long now = clock.nanoTime();
-    if (now - clearedNanos >= AGE_MAX.toNanos()) {
-      byTopic.clear();
-      clearedNanos = now;
+    Asked asked = byTopic.get(topic);
+    if (asked == null || now - asked.nanos() >= AGE_MAX.toNanos()) {
+      asked = new Asked(now, cluster.metadata(List.of(topic)));
+      byTopic.put(topic, asked);
     }
-    return byTopic.computeIfAbsent(topic, name -> cluster.metadata(List.of(name)));
+    return asked.response();
   }
 }

@@ -25,6 +25,7 @@ import dev.ritsem.wire.record.DecompressedBytes;
 import dev.ritsem.wire.record.LogRecord;
 import dev.ritsem.wire.record.Origin;
 import dev.ritsem.wire.record.RecordBatch;
+import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -432,8 +434,13 @@ final class DelayedPartition {
     rowNanos = 0;
   }
 
+  /** In the heap, and at least as written. A header name that was not UTF-8 grows threefold. */
   private static int sizeOf(LogRecord record) {
-    return Math.toIntExact(record.bytesInMemory());
+    long bytes = record.bytesInMemory();
+    for (RecordHeader header : record.headers()) {
+      bytes += Utils.utf8Length(header.key()) - header.key().length();
+    }
+    return Math.toIntExact(bytes);
   }
 
   private CompletionStage<Long> append(

@@ -24,6 +24,7 @@ import dev.ritsem.wire.protocol.WireRecords;
 import dev.ritsem.wire.record.BatchBuilder;
 import dev.ritsem.wire.record.Compression;
 import dev.ritsem.wire.record.MemoryRecordsSlice;
+import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
 import dev.ritsem.wire.routing.PayerTag;
 import dev.ritsem.wire.routing.WithExpiredTag;
@@ -78,6 +79,7 @@ class DelayedPartitionTest {
   /** Requests are answered when it is complete. */
   private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
 
+  private List<RecordHeader> firstHeaders = List.of();
   private long fetchMs = 30;
   private boolean areExpiredWanted;
   private String payerOfState = "";
@@ -109,6 +111,23 @@ class DelayedPartitionTest {
                 .boxed()
                 .sorted(Comparator.comparingLong(offset -> rankOf(offset)))
                 .toList());
+  }
+
+  /** Each byte of a name that is not UTF-8 is read as this character, which takes three. */
+  @Test
+  void aRecordWhoseHeaderNameGrowsBeyondASegmentIsDelivered() {
+    firstHeaders = List.of(new RecordHeader("\ufffd".repeat(400_000), null));
+    DelayedPartition partition = leading(0);
+    target.configure(
+        LogConfig.of(
+            Map.of("ritsem.delayed.delivery.enable", "true", "segment.bytes", "1048576"),
+            Settings.defaults()));
+
+    for (int i = 0; i < 10 * RECORDS; i++) {
+      step(partition);
+    }
+
+    assertThat(delivered()).contains(0).hasSize(RECORDS);
   }
 
   @Test
@@ -371,7 +390,8 @@ class DelayedPartitionTest {
       fetchedTo = Math.max(fetchedTo, offset + 1);
       BatchBuilder batch = new BatchBuilder(Compression.NONE).baseOffset(offset);
       ByteBuffer value = ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) offset);
-      batch.append(firstDueMs + rankOf(offset), null, value, List.of());
+      batch.append(
+          firstDueMs + rankOf(offset), null, value, offset == 0 ? firstHeaders : List.of());
       bytes = batch.build();
     }
     var records = new PartitionData().setRecords(new WireRecords(new MemoryRecordsSlice(bytes)));

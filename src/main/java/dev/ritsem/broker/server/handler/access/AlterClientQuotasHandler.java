@@ -5,6 +5,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.limit.ClientHosts;
 import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
 import dev.ritsem.broker.metadata.quota.QuotaKey;
@@ -19,10 +20,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
@@ -91,6 +94,7 @@ public final class AlterClientQuotasHandler
   }
 
   private static Checked check(List<ClientQuotaAlteration> alterations) {
+    RequestLimits.checkText(alterations.stream().mapToLong(AlterClientQuotasHandler::textOf).sum());
     List<ClientQuotasChanged> accepted = new ArrayList<>();
     Map<String, EntryData> results = new LinkedHashMap<>();
     for (ClientQuotaAlteration alteration : alterations) {
@@ -107,6 +111,18 @@ public final class AlterClientQuotasHandler
       }
     }
     return new Checked(accepted, List.copyOf(results.values()));
+  }
+
+  private static long textOf(ClientQuotaAlteration alteration) {
+    Map<String, @Nullable String> names = alteration.entity().entries();
+    return Stream.of(
+            names.keySet().stream(),
+            names.values().stream(),
+            alteration.ops().stream().map(ClientQuotaAlteration.Op::key))
+        .flatMap(texts -> texts)
+        .filter(Objects::nonNull)
+        .mapToLong(String::length)
+        .sum();
   }
 
   /** Unlike entities, strings are found quickly in a hash table even if their hashes are equal. */

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
@@ -86,6 +87,21 @@ class ClientQuotaHandlersTest {
                     .toList());
 
     assertThat(alter(request)).hasSize(40_000).allMatch(one -> one.contains("excessively large"));
+  }
+
+  /** Keys and error messages would copy the text several times. */
+  @Test
+  void aRequestWithMegabytesOfNamesIsRefusedBeforeItsEntitiesAreChecked() {
+    String entity =
+        IntStream.range(0, 100)
+            .mapToObj(i -> i + "=" + "n".repeat(32_000))
+            .collect(Collectors.joining(" "));
+    AlterClientQuotasRequestData request =
+        new AlterClientQuotasRequestData()
+            .setValidateOnly(true)
+            .setEntries(List.of(entry(entity, "a=1")));
+
+    assertThat(alter(request).get(0).contains("excessively large")).isTrue();
   }
 
   @Test

@@ -128,6 +128,13 @@ public final class Setting<T> {
     return ofList(name).defaultValue(defaultValue);
   }
 
+  /** A list in which only the first of equal members counts. */
+  public static Builder<List<String>> ofDistinctList(String name, List<String> defaultValue) {
+    return new Builder<List<String>>(
+            name, Type.LIST, text -> readList(text).stream().distinct().toList())
+        .defaultValue(defaultValue);
+  }
+
   public String name() {
     return name;
   }

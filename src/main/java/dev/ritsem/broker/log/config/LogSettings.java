@@ -191,7 +191,7 @@ public final class LogSettings {
           .addTo(DECLARED);
 
   static final Setting<List<String>> CLEANUP_POLICY =
-      Setting.ofList("log.cleanup.policy", List.of("delete"))
+      Setting.ofDistinctList("log.cleanup.policy", List.of("delete"))
           .dynamic()
           .oneOf("compact", "delete")
           .documentation(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigRequest.AlterBrokerConfigs;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
@@ -13,6 +14,7 @@ import dev.ritsem.broker.server.delivery.DeadLetterTopics;
 import dev.ritsem.testing.RetainedHeap;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,7 +26,10 @@ class BrokerConfigChangesTest {
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(1);
   private final BrokerConfigChanges changes =
-      new BrokerConfigChanges(new DynamicBrokerSettings(List.of(DeadLetterTopics.PREFIX)));
+      new BrokerConfigChanges(
+          new DynamicBrokerSettings(
+              Stream.concat(LogSettings.all().stream(), Stream.of(DeadLetterTopics.PREFIX))
+                  .toList()));
 
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -51,6 +56,15 @@ class BrokerConfigChangesTest {
     assertThatThrownBy(request(0, 70, LONG)::checkSize).hasMessageContaining("excessively large");
     assertThatThrownBy(request(0, 50_001, SHORT)::checkSize)
         .hasMessageContaining("excessively large");
+  }
+
+  /** The description of every topic has a copy of this default. */
+  @Test
+  void theCleanupPolicyIsStoredWithoutRepetitions() {
+    alter(0, 1, ConfigOperation.set("log.cleanup.policy", "delete,".repeat(20) + "compact"));
+
+    assertThat(BrokerConfigsImage.of(cluster.image).value(new BrokerId(0), "log.cleanup.policy"))
+        .isEqualTo("delete,compact");
   }
 
   private List<ErrorCode> alter(int from, int to, ConfigOperation operation) {

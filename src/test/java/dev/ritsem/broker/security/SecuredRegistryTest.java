@@ -1,10 +1,12 @@
 package dev.ritsem.broker.security;
 
+import static dev.ritsem.testing.Patience.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.server.RawClient;
 import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
@@ -33,6 +35,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -107,6 +112,10 @@ class SecuredRegistryTest {
                               "io.confluent.kafka.serializers.subject.TopicRecordNameStrategy"))))
           .all()
           .get(LIMIT_S, TimeUnit.SECONDS);
+      // As in Kafka, a broker that does not know the topic yet would refuse to create it for Alice.
+      for (StartedNode node : nodes) {
+        await("each broker knows the topic", () -> knows(node, "rides"));
+      }
       for (int partition = 0; partition < NODES; partition++) {
         int target = partition;
         send(alice, new ProducerRecord<>("rides", target, null, new byte[] {0, 0, 0, 0, id, 10}));
@@ -156,6 +165,15 @@ class SecuredRegistryTest {
 
     register("trips-key", "\"string\"");
     assertThat(schemas("list").out()).contains("trips-key", "trips-value").doesNotContain(" a ");
+  }
+
+  private static boolean knows(StartedNode node, String topic) throws IOException {
+    try (RawClient client = new RawClient(node.port("OPEN"))) {
+      MetadataResponseData metadata =
+          (MetadataResponseData)
+              client.ask(ApiKeys.METADATA, 12, new MetadataRequestData().setTopics(null));
+      return metadata.topics().find(topic) != null;
+    }
   }
 
   private int register(String subject, String schema) throws IOException {

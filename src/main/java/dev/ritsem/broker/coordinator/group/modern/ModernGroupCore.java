@@ -100,7 +100,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
   @SuppressWarnings("ReferenceEquality") // an equal value would only be measured again
   protected void become(S newState) {
     if (newState.common() != state.common()) {
-      commonBytes = HeapSize.of(newState.common());
+      commonBytes = HeapSize.ofCopy(newState.common());
     }
     if (newState.epoch() < tooLargeEpoch) {
       // The group will be another one when it has that epoch again.

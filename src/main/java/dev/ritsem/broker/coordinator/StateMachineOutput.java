@@ -77,4 +77,9 @@ public interface StateMachineOutput<E> {
 
   /** Cancels the timer of this name. */
   void cancel(String timer);
+
+  /** What a timer of this name is charged while it is set. */
+  static long timerBytes(String timer) {
+    return StateMachineTimers.bytesOf(timer);
+  }
 }

@@ -91,7 +91,7 @@ final class StateMachineTimers {
     return heapBytes;
   }
 
-  private static long bytesOf(String timer) {
+  static long bytesOf(String timer) {
     return TIMER_BYTES + HeapSize.of(timer);
   }
 

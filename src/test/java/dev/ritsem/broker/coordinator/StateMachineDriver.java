@@ -55,7 +55,10 @@ public final class StateMachineDriver<
   private long batchBytesMax = Long.MAX_VALUE;
   private long writeBytesMax = Long.MAX_VALUE;
 
-  /** A replay cannot be refused, so it may hardly exceed this. */
+  /**
+   * The largest charge since the log last had all events. A replay cannot be refused, so it may
+   * hardly exceed this: what the entity has given back before, others may have taken.
+   */
   private long heapBytesMax;
 
   private boolean held;
@@ -98,7 +101,7 @@ public final class StateMachineDriver<
   /** Sends a request to the state machine, and commits its events unless appends are held. */
   public void tell(Q request) {
     core.handle(request);
-    if (memory.used() < core.machine().heapBytes() + core.timerBytes()) {
+    if (memory.used() < heapBytes()) {
       throw new AssertionError("the state or the timers of " + entityId + " are not charged");
     }
     settleUnlessHeld();
@@ -235,7 +238,7 @@ public final class StateMachineDriver<
     }
     long admitted = heapBytesMax;
     begin();
-    long replayed = core.machine().heapBytes();
+    long replayed = heapBytes();
     if (replayed > admitted + admitted / UNADMITTED_PART + UNADMITTED_BYTES) {
       throw new AssertionError(
           "a replay grows %s from %s to %s bytes".formatted(entityId, admitted, replayed));
@@ -283,7 +286,7 @@ public final class StateMachineDriver<
   }
 
   private void settleUnlessHeld() {
-    heapBytesMax = Math.max(heapBytesMax, core.machine().heapBytes());
+    heapBytesMax = Math.max(heapBytesMax, heapBytes());
     // An answer may lead a test to the next request at once.
     if (settling) {
       return;
@@ -299,6 +302,13 @@ public final class StateMachineDriver<
     } finally {
       settling = false;
     }
+    if (pending.isEmpty() && committedSize == log.size()) {
+      heapBytesMax = heapBytes();
+    }
+  }
+
+  private long heapBytes() {
+    return core.machine().heapBytes() + core.timerBytes();
   }
 
   /** Sets the size of batches that state machines are told. Larger ones are still appended. */

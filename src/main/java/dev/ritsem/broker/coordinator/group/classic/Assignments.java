@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator.group.classic;
 
+import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.Member;
@@ -15,10 +16,18 @@ import org.jspecify.annotations.Nullable;
  * @param byMember its members, by member id; never changed
  */
 record Assignments(ClassicGroupMetadata metadata, Map<String, Member> byMember) {
+  /** An entry of {@link #byMember}. */
+  private static final int ENTRY_BYTES = 48;
+
   static Assignments of(ClassicGroupMetadata metadata) {
     Map<String, Member> byMember = new HashMap<>();
     metadata.members().forEach(member -> byMember.put(member.memberId(), member));
     return new Assignments(metadata, byMember);
+  }
+
+  /** About what it takes in the heap after a load, when its members share no texts. */
+  long heapBytes() {
+    return HeapSize.ofCopy(metadata) + (long) byMember.size() * ENTRY_BYTES;
   }
 
   int generation() {

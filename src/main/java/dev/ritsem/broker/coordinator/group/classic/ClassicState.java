@@ -59,8 +59,8 @@ final class ClassicState {
 
   private long topicBytes;
 
-  /** The most that the protocol name and the topics take once {@link #restore} has read them. */
-  private long loggedGenerationBytes;
+  /** The most that {@link #restore} and the members' new sessions add to {@link #loggedBytes}. */
+  private long restoredBytes;
 
   ClassicState(String groupId) {
     this.groupId = groupId;
@@ -209,26 +209,25 @@ final class ClassicState {
   /** Sets the logged state; null if there is none. */
   void log(@Nullable Assignments newest) {
     logged = newest;
-    loggedBytes = HeapSize.of(newest);
-    loggedGenerationBytes =
+    loggedBytes = newest == null ? 0 : newest.heapBytes();
+    restoredBytes =
         newest == null
             ? 0
-            : HeapSize.of(newest.metadata().protocol())
-                + newest.metadata().members().stream()
-                    .mapToLong(member -> ConsumerProtocol.topicBytes(member.subscription()))
-                    .sum();
+            : GroupMembers.restoredBytes(newest.metadata())
+                + HeapSize.of(newest.metadata().protocolType());
   }
 
   /**
-   * The protocol name and the topics count from the join on, and for as long as they are logged: a
-   * timer may start the generation and a load may bring them back, and neither can be refused.
+   * Includes what no one can refuse later. The protocol name and the topics count from the join on,
+   * because a timer may start the generation. Members count for as long as they are logged, because
+   * a load brings back those that have left.
    */
   long heapBytes() {
-    long generationBytes = HeapSize.of(protocolName) + topicBytes;
-    return groupMembers.heapBytes()
-        + loggedBytes
-        + Math.max(Math.max(generationBytes, loggedGenerationBytes), groupMembers.generationBytes())
-        + HeapSize.of(protocolType);
+    long generationBytes =
+        Math.max(HeapSize.of(protocolName) + topicBytes, groupMembers.generationBytes());
+    long presentBytes = groupMembers.heapBytes() + generationBytes + HeapSize.of(protocolType);
+    // The sessions of present members are charged as timers.
+    return loggedBytes + Math.max(presentBytes, restoredBytes - groupMembers.sessionBytes());
   }
 
   /**
@@ -326,10 +325,14 @@ final class ClassicState {
 
   /** Starts a session of any length, also for a client that has to join again with its new id. */
   void beginSession(String memberId, long lengthMs, StateMachineOutput<GroupEvent> output) {
-    output.schedule(SESSION_TIMER_PREFIX + memberId, lengthMs);
+    output.schedule(sessionTimer(memberId), lengthMs);
   }
 
   void endSession(String memberId, StateMachineOutput<GroupEvent> output) {
-    output.cancel(SESSION_TIMER_PREFIX + memberId);
+    output.cancel(sessionTimer(memberId));
+  }
+
+  static String sessionTimer(String memberId) {
+    return SESSION_TIMER_PREFIX + memberId;
   }
 }

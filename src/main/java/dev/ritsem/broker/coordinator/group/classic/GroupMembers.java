@@ -4,6 +4,9 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.base.limit.Shrinking;
 import dev.ritsem.broker.coordinator.ResponseCallback;
+import dev.ritsem.broker.coordinator.StateMachineOutput;
+import dev.ritsem.broker.coordinator.group.record.Bytes;
+import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.broker.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.wire.record.FieldWriter;
 import java.util.ArrayList;
@@ -66,6 +69,7 @@ final class GroupMembers {
   private long memberBytes;
 
   private long generationBytes;
+  private long sessionBytes;
 
   /** The most members that it has had, with pending ones. */
   private int peak;
@@ -225,6 +229,7 @@ final class GroupMembers {
     metadataBytes = 0;
     memberBytes = 0;
     generationBytes = 0;
+    sessionBytes = 0;
     awaitingJoin = 0;
     leader = null;
   }
@@ -366,6 +371,34 @@ final class GroupMembers {
     return memberBytes + (long) pending.size() * PENDING_BYTES + (long) peak * SLOT_BYTES;
   }
 
+  /** What the timers of the members' sessions are charged. */
+  long sessionBytes() {
+    return sessionBytes;
+  }
+
+  private static long sessionBytes(String memberId) {
+    return StateMachineOutput.timerBytes(ClassicState.sessionTimer(memberId));
+  }
+
+  /** What the members of an event take once they are restored, with their topics and sessions. */
+  static long restoredBytes(ClassicGroupMetadata metadata) {
+    String name = metadata.protocol();
+    List<ClassicProtocol> protocols =
+        name == null ? List.of() : List.of(new ClassicProtocol(name, Bytes.EMPTY));
+    // Measured once, because the event has a long name only once.
+    long commonBytes =
+        MEMBER_BYTES + SLOT_BYTES + heapBytes(protocols) + generationBytes(protocols);
+    return metadata.members().stream()
+        .mapToLong(
+            member ->
+                commonBytes
+                    + textBytes(ClassicMember.logged(member, null), HeapSize::of)
+                    + sessionBytes(member.memberId())
+                    + member.subscription().length()
+                    + ConsumerProtocol.topicBytes(member.subscription()))
+        .sum();
+  }
+
   private void notePeak() {
     peak = Math.max(peak, members.size() + pending.size());
   }
@@ -430,6 +463,7 @@ final class GroupMembers {
     List<ClassicProtocol> protocols = member.protocols();
     memberBytes += change * (MEMBER_BYTES + textBytes(member, HeapSize::of) + heapBytes(protocols));
     generationBytes += change * generationBytes(protocols);
+    sessionBytes += change * sessionBytes(member.memberId());
     metadataBytes += change * (textBytes(member, FieldWriter::sizeOf) + bytes(protocols));
     protocols.stream()
         .map(ClassicProtocol::name)

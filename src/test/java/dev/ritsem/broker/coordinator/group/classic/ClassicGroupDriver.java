@@ -97,6 +97,6 @@ final class ClassicGroupDriver implements CoordinatorStateMachine<GroupEvent, Gr
 
   @Override
   public long heapBytes() {
-    return 0;
+    return group.heapBytes();
   }
 }

@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.broker.coordinator.group.GroupTypes;
+import dev.ritsem.broker.coordinator.group.classic.GroupUnderTest.Join;
 import dev.ritsem.broker.coordinator.group.classic.LeaveGroup.Leaver;
 import dev.ritsem.broker.coordinator.group.record.Bytes;
 import dev.ritsem.broker.coordinator.group.record.ClassicGroupEvent;
@@ -22,11 +23,14 @@ import dev.ritsem.testing.RetainedHeap;
 import dev.ritsem.wire.record.ValueTooLarge;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class ClassicGroupMemoryTest {
@@ -96,6 +100,21 @@ class ClassicGroupMemoryTest {
     state.restore();
 
     assertThat(state.heapBytes()).isLessThan(2 * charged);
+  }
+
+  /** Leaving appends nothing until the rebalance ends, and the leader can put that off. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10_000})
+  void membersThatALoadBringsBackStayCharged(int nameLength) {
+    Join[] joins = new Join[100];
+    Arrays.setAll(joins, i -> join().with(protocol("p".repeat(nameLength), "")));
+    group.stable(joins).stream().skip(1).forEach(group::leave);
+    long charged = group.group().heapBytes();
+
+    group.driver.crash();
+
+    assertThat(group.group().memberCount()).isEqualTo(100);
+    assertThat(RetainedHeap.of(group.group())).isLessThan(charged);
   }
 
   @Test

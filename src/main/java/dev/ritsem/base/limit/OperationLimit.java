@@ -64,7 +64,7 @@ public enum OperationLimit {
   SHARE_INITIALIZATIONS(16),
   /** A schema and its references, parsed. One user can have four in work. */
   PARSED_SCHEMA(12),
-  /** A record's value as a tree. */
+  /** A record's value as a tree. A large one is charged too, because many threads build them. */
   PARSED_VALUE(16),
   /** The partitions of all endpoints in the response to a heartbeat of a streams group. */
   STREAMS_ENDPOINTS(32),

@@ -39,6 +39,8 @@ public final class PeakMemory implements AutoCloseable {
     RESPONSE,
     /** A record as text and as JSON. */
     SHOWN,
+    /** A key or value as a tree or a message. */
+    VALUE,
     /** A parsed schema. */
     SCHEMA,
     /** A second one, which it is compared with. */
@@ -174,7 +176,9 @@ public final class PeakMemory implements AutoCloseable {
       claim =
           kind.isOfSchemas() ? budget.tryPinIfItFits(account, sum) : budget.tryPin(account, sum);
       if (claim == null) {
-        throw kind.isOfSchemas() ? NoMemoryNow.forSchema() : new NoMemoryNow("another large batch");
+        throw kind.isOfSchemas()
+            ? NoMemoryNow.forSchema()
+            : new NoMemoryNow(kind == Buffer.VALUE ? "another large value" : "another large batch");
       }
       largest = wanted;
     }

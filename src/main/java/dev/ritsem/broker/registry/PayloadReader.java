@@ -138,7 +138,7 @@ final class PayloadReader {
                       .thenApply(known -> hold(holder, parsed, schema, known, before)));
     }
     return length
-        .thenCompose(all -> new Reading(batches, keys, values, parsed, place).begin())
+        .thenCompose(all -> new Reading(batches, keys, values, parsed, owner, place).begin())
         .whenComplete(
             (errors, failure) -> {
               holder.close();
@@ -236,6 +236,7 @@ final class PayloadReader {
     private final boolean keys;
     private final boolean values;
     private final Map<NamedSchema, Known> parsed;
+    private final String owner;
     private final AttemptExecutor place;
     private final RecordBatch batch;
     private final List<RecordError> errors = new ArrayList<>();
@@ -254,7 +255,9 @@ final class PayloadReader {
         boolean keys,
         boolean values,
         Map<NamedSchema, Known> parsed,
+        String owner,
         AttemptExecutor place) {
+      this.owner = owner;
       this.keys = keys;
       this.values = values;
       this.parsed = parsed;
@@ -289,11 +292,13 @@ final class PayloadReader {
         TaskAttempt.leaveQuickThreads();
       }
       long begun = clock.nanoTime();
-      try (RecordIterator records = RecordIterator.outlines(batch, valueBytesMax)) {
+      try (PeakMemory memory = registry.newPeakMemory(owner);
+          RecordIterator records = RecordIterator.outlines(batch, valueBytesMax)) {
         records.skipTo(index);
         // Reads for at least as long as it has skipped, so that skipping at most doubles the time.
         long skippedNanos = clock.nanoTime() - begun;
-        return readSlice(records, begun, skippedNanos + Math.max(TIME_SLICE_NANOS, skippedNanos));
+        long sliceNanos = skippedNanos + Math.max(TIME_SLICE_NANOS, skippedNanos);
+        return memory.guarded(() -> readSlice(records, begun, sliceNanos));
       }
     }
 

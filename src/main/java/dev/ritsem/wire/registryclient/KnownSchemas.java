@@ -105,6 +105,7 @@ final class KnownSchemas {
    */
   private final LruCache<IdOfAccount, Schema> failures = new LruCache<>(FAILURES_MAX);
 
+  private final MemoryBudget budget;
   private final AttemptThreads reading;
   private final Duration wait;
   private final Clock clock;
@@ -126,9 +127,15 @@ final class KnownSchemas {
       Clock clock) {
     this.sources = sources;
     this.schemas = new SchemaCache<>(bytesMax, budget, clock);
+    this.budget = budget;
     this.reading = reading;
     this.wait = wait;
     this.clock = clock;
+  }
+
+  /** For an account's work with these schemas. */
+  PeakMemory newPeakMemory(String account) {
+    return budget.newPeakMemory(account);
   }
 
   /** Null if it has to be read. */

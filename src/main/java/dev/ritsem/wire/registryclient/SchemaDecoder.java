@@ -219,6 +219,7 @@ public final class SchemaDecoder {
    * @param missing gets the id if the schema has to be read first, or if the registry is
    *     unavailable
    * @return null if the bytes have no schema
+   * @throws PeakMemory.NoMemoryNow if the value is large once parsed, and others hold too much
    */
   public @Nullable Decoded decode(@Nullable ByteBuffer bytes, Collection<Integer> missing) {
     int id = SchemaPrefix.idOf(bytes);
@@ -259,6 +260,19 @@ public final class SchemaDecoder {
   // Bytes that do not fit the schema make the libraries throw many kinds of exceptions.
   private Decoded decode(int id, ParsedSchema schema, ByteBuffer value) {
     String format = LetterCase.lower(schema.type().name());
+    try (PeakMemory memory = schemas.newPeakMemory(account)) {
+      return new Decoded(id, format, memory.guarded(() -> jsonOf(schema, value)), "");
+    } catch (PeakMemory.NoMemoryNow notOfTheValue) {
+      throw notOfTheValue;
+    } catch (LimitedText.TooLongException e) {
+      return new Decoded(id, format, null, "it is too large: " + e.getMessage());
+    } catch (IOException | RuntimeException e) {
+      return new Decoded(
+          id, format, null, "it does not match its schema: " + KnownSchemas.reason(e));
+    }
+  }
+
+  private String jsonOf(ParsedSchema schema, ByteBuffer value) throws IOException {
     LimitedText text =
         new LimitedText(
             Math.min(
@@ -272,13 +286,8 @@ public final class SchemaDecoder {
       if (value.hasRemaining()) {
         throw new IOException("%s trailing bytes".formatted(value.remaining()));
       }
-    } catch (LimitedText.TooLongException e) {
-      return new Decoded(id, format, null, "it is too large: " + e.getMessage());
-    } catch (IOException | RuntimeException e) {
-      return new Decoded(
-          id, format, null, "it does not match its schema: " + KnownSchemas.reason(e));
     }
-    return new Decoded(id, format, text.toString(), "");
+    return text.toString();
   }
 
   /** Requests schemas. The stage completes, without failure, when it is worth to decode again. */

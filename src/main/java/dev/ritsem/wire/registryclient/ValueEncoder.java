@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.AttemptExecutor;
+import dev.ritsem.base.limit.HeapGuard;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.limit.TaskAttempt;
 import dev.ritsem.base.time.Clock;
@@ -16,6 +17,7 @@ import dev.ritsem.wire.schema.ParsedSchema;
 import dev.ritsem.wire.schema.SchemaCache;
 import dev.ritsem.wire.schema.SchemaLimitException;
 import dev.ritsem.wire.schema.UntrustedJson;
+import dev.ritsem.wire.schema.ValueMemory;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -74,7 +76,8 @@ public record ValueEncoder(int id, ParsedSchema schema) {
             Map.of(),
             NullNode.instance)
         .thenCompose(latest -> fetch(latest, registry, threads, memory))
-        .thenCompose(parsing -> threads.attempt(() -> Optional.of(use.apply(parsing.get()))))
+        .thenCompose(
+            parsing -> threads.attempt(() -> Optional.of(apply(use, parsing.get(), memory))))
         .whenComplete((found, failure) -> memory.close())
         .handle(
             (found, failure) ->
@@ -86,6 +89,11 @@ public record ValueEncoder(int id, ParsedSchema schema) {
                         ? CompletableFuture.completedFuture(found)
                         : CompletableFuture.<Optional<T>>failedFuture(failure))
         .thenCompose(found -> found);
+  }
+
+  private static <T> T apply(
+      Function<ValueEncoder, T> use, ValueEncoder encoder, PeakMemory memory) {
+    return memory.guarded(() -> use.apply(encoder));
   }
 
   /**
@@ -155,7 +163,9 @@ public record ValueEncoder(int id, ParsedSchema schema) {
   }
 
   private ByteBuffer encode(String json, BooleanSupplier isTimeUp) {
-    TaskAttempt.leaveQuickThreadsFor(ENCODING_BYTES_PER_BYTE * json.length());
+    long textBytes = ENCODING_BYTES_PER_BYTE * json.length();
+    TaskAttempt.leaveQuickThreadsFor(textBytes);
+    HeapGuard.currentMemory().hold(PeakMemory.Buffer.SHOWN, textBytes + ValueMemory.ofTree(json));
     try {
       ByteBuffer value = schema.readJson(JSON.readTree(json), isTimeUp);
       return ByteBuffer.wrap(SchemaPrefix.prepend(id, value));

@@ -270,6 +270,7 @@ final class AvroStandardInput {
     if (heldBytes > BYTES_MAX) {
       throw SchemaLimitException.ofMemory(BYTES_MAX);
     }
+    ValueMemory.hold(heldBytes);
   }
 
   /** All members of an array or map in one block, and the empty block that ends them. */

@@ -57,6 +57,7 @@ final class JsonText {
 
   /** Like {@link #read}, for the value of a record. */
   static JsonNode readValue(String text) throws JsonProcessingException {
+    ValueMemory.hold(ValueMemory.ofTree(text));
     return VALUES.readTree(text);
   }
 

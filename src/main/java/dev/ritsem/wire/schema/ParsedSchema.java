@@ -9,7 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** A schema that was read from its text. Immutable. */
+/**
+ * A schema that was read from its text. Immutable.
+ *
+ * <p>Within {@link PeakMemory#guarded}, the methods that read or write a value charge a large one
+ * to that memory, and throw {@link PeakMemory.NoMemoryNow} if it is refused.
+ */
 public interface ParsedSchema {
   /** Its kind. */
   SchemaType type();

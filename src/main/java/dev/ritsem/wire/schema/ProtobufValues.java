@@ -73,6 +73,7 @@ final class ProtobufValues {
       if (mayHaveAny) {
         budget.addUrls(json);
       }
+      ValueMemory.hold(budget.bytes());
     } catch (SchemaLimitException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -114,6 +115,7 @@ final class ProtobufValues {
   private Message parse(Descriptor type, ByteString encoded, ProtobufBudget budget, int depth)
       throws IOException {
     budget.addMessage(type, encoded.newCodedInput(), depth);
+    ValueMemory.hold(budget.bytes());
     Message message = DynamicMessage.newBuilder(type).mergeFrom(encoded).buildPartial();
     String missing = ProtobufRequiredFields.problemOf(message);
     if (missing != null) {

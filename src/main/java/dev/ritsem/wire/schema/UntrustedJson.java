@@ -22,7 +22,7 @@ public final class UntrustedJson {
    * it at once.
    */
   public static final long VALUE_TOKENS_MAX =
-      Math.min(1_000_000, OperationLimit.PARSED_VALUE.bytes() / 125);
+      Math.min(1_000_000, OperationLimit.PARSED_VALUE.bytes() / ValueMemory.TOKEN_BYTES);
 
   private UntrustedJson() {}
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import dev.ritsem.base.limit.PeakMemory;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.ByteBuffer;
@@ -58,6 +59,8 @@ final class ValueCheck {
     ByteBuffer left = value.slice();
     try (JsonGenerator nowhere = new Nowhere()) {
       reader.read(left, nowhere);
+    } catch (PeakMemory.NoMemoryNow notOfTheValue) {
+      throw notOfTheValue;
     } catch (IOException | RuntimeException e) {
       return e.getMessage() == null ? "the value is truncated" : cut(e.getMessage());
     }

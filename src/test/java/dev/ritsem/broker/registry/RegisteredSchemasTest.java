@@ -136,6 +136,28 @@ class RegisteredSchemasTest {
   }
 
   @Test
+  void aLargeValueIsParsedOnlyIfTheBudgetHasRoom() {
+    leader.reply =
+        number ->
+            JsonNodeFactory.instance
+                .objectNode()
+                .put(ValidationReads.TYPE, "JSON")
+                .put(ValidationReads.TEXT, "{}")
+                .toString();
+    PayloadReader reader = new PayloadReader(leader.registry(), leader.clock, 1_000_000);
+    ValidatedBatches large =
+        batch(1, ("[" + "{},".repeat(20_000) + "{}]").getBytes(StandardCharsets.UTF_8));
+    assertThat(reader.read(large, false, true, FIRST, ada, "ada").toCompletableFuture().join())
+        .isEmpty();
+
+    var unused = leader.memory.transients().pin("ada", leader.memory.limit());
+
+    assertThatThrownBy(
+            () -> reader.read(large, false, true, FIRST, ada, "ada").toCompletableFuture().join())
+        .hasCauseInstanceOf(PeakMemory.NoMemoryNow.class);
+  }
+
+  @Test
   void aLargeSchemaIsParsedOnlyIfTheBudgetHasRoom() {
     String padded = "\"int\"" + " ".repeat(200_000);
     leader.reply =

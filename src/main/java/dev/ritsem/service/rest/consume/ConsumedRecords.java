@@ -3,6 +3,7 @@ package dev.ritsem.service.rest.consume;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.service.rest.format.EmbeddedFormat;
 import dev.ritsem.service.rest.format.RecordText;
@@ -122,7 +123,7 @@ final class ConsumedRecords {
                 .formatted(record, problem))
         : new HttpException(
             UNAVAILABLE,
-            "The schema of the %s is not available yet: the schema registry or this node is busy or unavailable. Poll again"
+            "The %s cannot be decoded yet: the schema registry or this node is busy or unavailable. Poll again"
                 .formatted(record));
   }
 
@@ -178,9 +179,15 @@ final class ConsumedRecords {
 
   private static @Nullable String decoded(
       SchemaDecoder schemas, ByteBuffer part, Set<Integer> missingSchemas) {
-    SchemaDecoder.Decoded decoded = schemas.decode(part, missingSchemas);
-    String json = decoded == null ? null : decoded.json();
-    return json == null ? null : RecordText.json(json);
+    try {
+      SchemaDecoder.Decoded decoded = schemas.decode(part, missingSchemas);
+      String json = decoded == null ? null : decoded.json();
+      return json == null ? null : RecordText.json(json);
+    } catch (PeakMemory.NoMemoryNow passing) {
+      // Like a schema that is pending: the response ends here, and the next poll tries again.
+      missingSchemas.add(SchemaPrefix.idOf(part));
+      return null;
+    }
   }
 
   /** The whole response. Called once, at the end. */

@@ -57,7 +57,7 @@ public final class SchemaEncoder {
    */
   private static final int JSON_BYTES_MAX = 4_000_000;
 
-  /** Other values than Protobuf's are never refused for lack of memory up to this size. */
+  /** The text of other values than Protobuf's is not charged up to this size. */
   private static final int ORDINARY_JSON_BYTES_MAX = 1 << 20;
 
   /** As much as a request may write. Encoding can make a value four times as large. */
@@ -338,8 +338,8 @@ public final class SchemaEncoder {
         memory.hold(
             PeakMemory.Buffer.SHOWN, ValueEncoder.ENCODING_BYTES_PER_BYTE * json.remaining());
       }
-      byte[] value =
-          schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString(), isTimeUp);
+      String text = StandardCharsets.UTF_8.decode(json.duplicate()).toString();
+      byte[] value = memory.guarded(() -> schema.bytesOf(text, isTimeUp));
       return ByteBuffer.allocate(PREFIX_BYTES + value.length)
           .put((byte) 0)
           .putInt(known.id())

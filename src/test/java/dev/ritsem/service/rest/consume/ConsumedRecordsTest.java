@@ -15,6 +15,8 @@ import dev.ritsem.wire.registryclient.RegistryReply;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
 import dev.ritsem.wire.routing.ReadRecords;
+import dev.ritsem.wire.routing.ReadRecords.ReadRecord;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,15 +37,7 @@ class ConsumedRecordsTest {
       RegistryReply.of(RegistryException.noSchema("no such schema"));
 
   private final ManualClock clock = new ManualClock(0);
-  private final ReadRecords seven =
-      ReadRecords.of(
-          MemoryRecords.withRecords(
-                  Compression.NONE, new SimpleRecord(new byte[] {0, 0, 0, 0, 1, 2, 14}))
-              .buffer(),
-          0,
-          List.of(),
-          10_000,
-          PeakMemory.uncharged());
+  private final ReadRecords seven = read(new byte[] {0, 0, 0, 0, 1, 2, 14});
 
   @Test
   void schemasAndPermissionsAreReadBeforeRecordsAreAdded() {
@@ -76,8 +70,48 @@ class ConsumedRecordsTest {
     assertThat(prepared(all.forAccount("ada")).add(RIDES, seven.records().get(0))).isTrue();
   }
 
+  @Test
+  void aLargeValueWaitsForRoomInTheBudget() {
+    RegistryReply schema =
+        RegistryReply.json(
+            Map.of(
+                "schemaType",
+                "PROTOBUF",
+                "schema",
+                "syntax = \"proto3\"; message M { repeated M all = 1; }"));
+    ByteBuffer value = ByteBuffer.allocate(40_006).put((byte) 0).putInt(1).put((byte) 0);
+    while (value.hasRemaining()) {
+      value.put(new byte[] {0x0a, 0});
+    }
+    ReadRecord large = read(value.array()).records().get(0);
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    ConsumedRecords records =
+        prepared(
+            SchemaDecoder.of(
+                    registry(() -> schema), Duration.ofMinutes(1), 1_000_000, budget, clock)
+                .forAccount("eve"));
+    var others = budget.transients().pin("eve", budget.limit());
+
+    assertRefused(records, large, 503);
+    others.release();
+    assertThat(records.add(RIDES, large)).isTrue();
+  }
+
+  private static ReadRecords read(byte[] value) {
+    return ReadRecords.of(
+        MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value)).buffer(),
+        0,
+        List.of(),
+        100_000,
+        PeakMemory.uncharged());
+  }
+
   private void assertRefused(ConsumedRecords records, int status) {
-    assertThatThrownBy(() -> records.add(RIDES, seven.records().get(0)))
+    assertRefused(records, seven.records().get(0), status);
+  }
+
+  private static void assertRefused(ConsumedRecords records, ReadRecord record, int status) {
+    assertThatThrownBy(() -> records.add(RIDES, record))
         .isInstanceOfSatisfying(
             HttpException.class,
             refusal -> {

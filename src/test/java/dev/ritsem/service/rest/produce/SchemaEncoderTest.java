@@ -171,6 +171,24 @@ class SchemaEncoderTest {
   }
 
   @Test
+  void aValueWithManyElementsNeedsRoomInTheBudget() {
+    MemoryBudget budget = new MemoryBudget(100 << 20);
+    var unused = budget.transients().pin(account("ada"), budget.limit());
+    ManualAttempts attempts = new ManualAttempts();
+
+    var encoded =
+        encodeJson(
+            replying(jsonSchema(0), new CompletableFuture<>(), budget, attempts),
+            "ada",
+            "[" + "{},".repeat(20_000) + "{}]");
+    attempts.runAll();
+
+    assertThat(encoded.getNow(List.of()).get(0).fault())
+        .isInstanceOfSatisfying(
+            HttpException.class, fault -> assertThat(fault.status()).isEqualTo(503));
+  }
+
+  @Test
   void aSchemaThatIsNotSmallNeedsRoomInTheBudget() {
     MemoryBudget budget = new MemoryBudget(100 << 20);
     var unused = budget.transients().pin(account("ada"), budget.limit());

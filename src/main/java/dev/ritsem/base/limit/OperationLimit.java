@@ -29,6 +29,8 @@ public enum OperationLimit {
   ORDINARY_BATCHES(8),
   /** The batches that a reader within the node copies. */
   FETCHED_BATCHES(16),
+  /** The records that a step of delayed delivery reads, besides the last. It has three copies. */
+  DELAYED_RECORDS(64),
   /** A batch that is shown over HTTP, which takes about five times its size. */
   SHOWN_BATCH(64),
   /**

@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param timestampBeforeMaxMs how far a record's timestamp may lie before the broker's time
  * @param timestampAfterMaxMs how far a record's timestamp may lie after the broker's time
  * @param compacted whether the topic is compacted, so that each record needs a key
- * @param boundsHeaders whether a record may have only headers that {@link RecordIterator#bounded}
- *     reads
+ * @param boundsHeaders whether a record may have only {@link #BOUNDED_HEADERS_MAX} headers, with
+ *     names that {@link RecordIterator#bounded} reads
  */
 public record BatchRules(
     int maxMessageBytes,
@@ -27,6 +27,9 @@ public record BatchRules(
     long timestampAfterMaxMs,
     boolean compacted,
     boolean boundsHeaders) {
+
+  /** So many take about a megabyte in memory, besides their bytes. */
+  static final int BOUNDED_HEADERS_MAX = 10_000;
 
   /** Rules that allow any number of headers, as Kafka does. */
   public BatchRules(
@@ -88,8 +91,10 @@ public record BatchRules(
         boundsHeaders);
   }
 
-  /** Copies the rules with another limit for a record of a compressed batch. */
-  public BatchRules withDecompressedRecordBytesMax(int bytes) {
+  /**
+   * Copies the rules with bounded headers, and another limit for a record of a compressed batch.
+   */
+  public BatchRules withBoundedRecords(int bytes) {
     return new BatchRules(
         maxMessageBytes,
         bytes,
@@ -99,6 +104,6 @@ public record BatchRules(
         timestampBeforeMaxMs,
         timestampAfterMaxMs,
         compacted,
-        boundsHeaders);
+        true);
   }
 }

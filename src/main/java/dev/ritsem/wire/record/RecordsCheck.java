@@ -127,10 +127,10 @@ final class RecordsCheck {
     if (count < 0) {
       throw new MalformedRecordsException("invalid header count " + count);
     }
-    if (rules.boundsHeaders() && count > RecordIterator.BOUNDED_HEADERS_MAX) {
+    if (rules.boundsHeaders() && count > BatchRules.BOUNDED_HEADERS_MAX) {
       throw new MalformedRecordsException(
           "a record has %s headers, more than the maximum of %s"
-              .formatted(count, RecordIterator.BOUNDED_HEADERS_MAX));
+              .formatted(count, BatchRules.BOUNDED_HEADERS_MAX));
     }
     headerCount += count;
     long nameBytes = 0;

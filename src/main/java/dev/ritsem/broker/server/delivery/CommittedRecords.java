@@ -5,6 +5,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
@@ -51,7 +52,8 @@ final class CommittedRecords {
   private static final int SINGLE_READ_BYTES = 1 << 16;
 
   /** The records of one fetch in memory; a small batch may inflate to 128 MB. */
-  private static final int INFLATED_BYTES_MAX = 8 << 20;
+  private static final int INFLATED_BYTES_MAX =
+      (int) Math.min(8 << 20, OperationLimit.DELAYED_RECORDS.bytes());
 
   private final TopicPartition id;
   private final ImagePublisher images;

@@ -47,7 +47,7 @@ public final class DeliveryRules {
    * apply to their delivery, so it applies here, and without compression.
    */
   public static BatchRules whileOff(BatchRules own) {
-    return own.withDecompressedRecordBytesMax(
+    return own.withBoundedRecords(
         (int) Math.min(own.decompressedRecordBytesMax(), OperationLimit.STORED_BATCH.bytes()));
   }
 

@@ -1,14 +1,24 @@
 package dev.ritsem.broker.server.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.wire.record.BatchBuilder;
+import dev.ritsem.wire.record.BatchRejected;
 import dev.ritsem.wire.record.BatchRules;
+import dev.ritsem.wire.record.BatchValidator;
+import dev.ritsem.wire.record.Compression;
+import dev.ritsem.wire.record.Origin;
+import dev.ritsem.wire.record.RecordHeader;
 import dev.ritsem.wire.record.RecordIterator;
+import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeliveryRulesTest {
   @Test
@@ -37,5 +47,28 @@ class DeliveryRulesTest {
     assertThat(DeliveryRules.whileOff(own).decompressedRecordBytesMax())
         .isLessThanOrEqualTo((int) OperationLimit.STORED_BATCH.bytes());
     assertThat(DeliveryRules.whileOff(own).maxMessageBytes()).isEqualTo(own.maxMessageBytes());
+  }
+
+  /** Each header takes many times its size in memory, and a step of delivery has three copies. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRecordMayHaveTenThousandHeaders(boolean isOn) {
+    LogConfig config = LogConfig.defaults();
+    BatchRules rules =
+        isOn
+            ? DeliveryRules.atProduce(config.batchRules(), config)
+            : DeliveryRules.whileOff(config.batchRules());
+
+    validateRecord(10_000, rules);
+    assertThatThrownBy(() -> validateRecord(10_001, rules))
+        .isInstanceOf(BatchRejected.class)
+        .hasMessageContaining("10001 headers");
+  }
+
+  private static void validateRecord(int headers, BatchRules rules) {
+    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+      batch.append(0, null, null, Collections.nCopies(headers, new RecordHeader("a", null)));
+      BatchValidator.validate(batch.build(), rules, 0, Origin.CLIENT);
+    }
   }
 }

@@ -73,6 +73,15 @@ final class PartitionCoordinator<
    */
   private static final String BACKGROUND = "";
 
+  /** The same for showing the image to entities whose own steps have not come in time. */
+  private static final String OVERDUE = "(overdue)";
+
+  /**
+   * How long an entity may keep an old image while it waits for its step. Each can keep other
+   * deleted topics, and no account pays for those.
+   */
+  private static final Duration OLD_IMAGE_MAX = Duration.ofSeconds(3);
+
   private static final Logger logger = LoggerFactory.getLogger(PartitionCoordinator.class);
 
   /** Minimum delay of a timer. */
@@ -203,6 +212,8 @@ final class PartitionCoordinator<
 
   private record DropAbandoned() implements Command {}
 
+  private record ImageOverdue() implements Command {}
+
   private record AppendNext() implements Command {}
 
   private record AppendStored(Batch batch) implements Command {}
@@ -242,6 +253,11 @@ final class PartitionCoordinator<
   private boolean isShowingImage;
 
   private boolean hasNewerImage;
+
+  /**
+   * The changes of the image since {@link ImageOverdue} was scheduled; 0 once its round has ended.
+   */
+  private long awaitedImages;
 
   /** When the timer for the state machines' timers expires. */
   private long armedForMs = StateMachineTimers.NEVER;
@@ -296,6 +312,7 @@ final class PartitionCoordinator<
         .onMessage(EndTransaction.class, this::onEndTransaction)
         .onMessage(RunQuery.class, this::onRunQuery)
         .onMessage(TopicsChanged.class, message -> onTopicsChanged())
+        .onMessage(ImageOverdue.class, message -> onImageOverdue())
         .onMessage(CheckLeadership.class, message -> this) // Sent before the partition was loaded.
         .onMessage(HoldExpired.class, message -> onHoldExpired())
         .onMessage(Round.class, this::onRound)
@@ -459,6 +476,7 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onTopicsChanged() {
     machines.imageChanged(leadership.image().get());
+    awaitImage();
     if (isShowingImage) {
       // Each round has a list of all entities.
       hasNewerImage = true;
@@ -483,6 +501,31 @@ final class PartitionCoordinator<
     isShowingImage = false;
     if (hasNewerImage) {
       getContext().getSelf().tell(imageRound());
+    }
+  }
+
+  private void awaitImage() {
+    if (++awaitedImages == 1) {
+      timers.startSingleTimer(new ImageOverdue(), OLD_IMAGE_MAX);
+    }
+  }
+
+  private Behavior<Command> onImageOverdue() {
+    return onRound(
+        new Round<>(
+            OVERDUE,
+            machines.entityIds().iterator(),
+            machines::catchUp,
+            this::hasFullBacklog,
+            this::overdueImageShown,
+            () -> {}));
+  }
+
+  private void overdueImageShown() {
+    boolean hasChangedAgain = awaitedImages > 1;
+    awaitedImages = 0;
+    if (hasChangedAgain) {
+      awaitImage();
     }
   }
 

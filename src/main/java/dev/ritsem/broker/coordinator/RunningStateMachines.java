@@ -212,6 +212,11 @@ final class RunningStateMachines<
     call(entityId, core -> core.step(image));
   }
 
+  /** Shows the image to an entity that has not seen it. Its timers still wait for its step. */
+  void catchUp(String entityId) {
+    call(entityId, core -> core.catchUp(image));
+  }
+
   /** When to call {@link #timeReached}, on the monotonic clock. */
   long nextDeadlineMs() {
     return deadlines.nextMs();

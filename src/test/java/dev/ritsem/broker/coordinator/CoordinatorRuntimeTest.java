@@ -748,6 +748,22 @@ class CoordinatorRuntimeTest {
     assertThat(next.await()).isEqualTo("NOT_COORDINATOR");
   }
 
+  /** Each could keep other deleted topics, which no account pays for. */
+  @Test
+  void theEntitiesOfAPausedAccountSeeNewTopics() {
+    serveWithCompactionBehind();
+    String longId = entityId("g".repeat((int) WritePacing.BYTES_PER_SECOND / 100));
+    long third = 100 * WritePacing.BURST.toSeconds() / 3;
+    for (int i = 0; i < 3; i++) {
+      tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third).await();
+    }
+    AwaitedReply<Long> paused = tellAs("greedy", longId, Action.ADD_ONE_BY_ONE, third);
+    Patience.await("the records are stored", () -> partition.logEnd() == 4_000);
+
+    assertThat(orderOfSeeingATopic()).containsExactly(longId);
+    assertThat(paused.isOpen()).isTrue();
+  }
+
   @Test
   void aPauseKeepsNothingOfAClientThatHasGone() {
     serveWithCompactionBehind();

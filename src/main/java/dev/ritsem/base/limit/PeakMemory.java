@@ -45,7 +45,7 @@ public final class PeakMemory implements AutoCloseable {
     SCHEMA,
     /** A second one, which it is compared with. */
     OTHER_SCHEMA,
-    /** What their comparison remembers, or the options of a descriptor. */
+    /** What their comparison remembers, the options of a descriptor, or compiled patterns. */
     COMPARISON;
 
     /** Schemas can take more than a quarter of the heap, so they never exceed the budget. */

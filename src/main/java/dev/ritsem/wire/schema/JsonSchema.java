@@ -140,9 +140,12 @@ final class JsonSchema implements ParsedSchema {
   public String problemOf(ByteBuffer value, BooleanSupplier isTimeUp) {
     try {
       JsonNode json = JsonText.readValue(StandardCharsets.UTF_8.decode(value.slice()).toString());
+      JsonSchemaPatterns patterns =
+          new JsonSchemaPatterns(
+              new SchemaMemory(HeapGuard.currentMemory(), PeakMemory.Buffer.COMPARISON));
       return json.isMissingNode()
           ? "the value is empty"
-          : ValueCheck.cut(new JsonSchemaValidator(schema, isTimeUp).problem(json));
+          : ValueCheck.cut(new JsonSchemaValidator(schema, isTimeUp, patterns).problem(json));
     } catch (JsonProcessingException e) {
       return ValueCheck.cut(e.getOriginalMessage());
     } catch (SchemaLimitException e) {

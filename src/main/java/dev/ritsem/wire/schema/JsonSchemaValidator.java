@@ -56,11 +56,7 @@ final class JsonSchemaValidator {
   private int depth;
 
   JsonSchemaValidator(LinkedJsonSchema schema) {
-    this(schema, () -> false);
-  }
-
-  JsonSchemaValidator(LinkedJsonSchema schema, BooleanSupplier isTimeUp) {
-    this(schema, isTimeUp, new JsonSchemaPatterns());
+    this(schema, () -> false, new JsonSchemaPatterns());
   }
 
   JsonSchemaValidator(

@@ -1,5 +1,6 @@
 package dev.ritsem.wire.schema;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,9 @@ import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -48,6 +52,20 @@ class ValueMemoryTest {
     assertThat(charged(operation, schema, 100)).isZero();
     assertThatThrownBy(() -> charged(operation, schema, MANY))
         .isInstanceOf(PeakMemory.NoMemoryNow.class);
+  }
+
+  @Test
+  void thePatternsThatAValueIsMatchedWithAreCharged() throws Exception {
+    String patterns =
+        IntStream.range(0, 30)
+            .mapToObj(i -> "{\"pattern\": \"[ab]{1000}|%s|a\"}".formatted(i))
+            .collect(Collectors.joining(","));
+    ParsedSchema schema = SchemaType.JSON.parse("{\"allOf\": [" + patterns + "]}", List.of());
+
+    try (PeakMemory memory = budget.newPeakMemory("eve")) {
+      assertThat(memory.guarded(() -> schema.problemOf(UTF_8.encode("\"a\"")))).isEmpty();
+      assertThat(budget.used()).isGreaterThan(PeakMemory.ORDINARY_BYTES_MAX);
+    }
   }
 
   /** What an operation on a value with so many elements holds at its end. */

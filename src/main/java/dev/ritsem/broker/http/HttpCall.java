@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A request as a path sees it, with what its user may do. */
 public final class HttpCall {
+  /** The most that a name or value takes in a tree, besides its text. */
+  private static final long TOKEN_BYTES = 100;
+
+  /** The limit on pending requests bounds the sum of such trees. */
+  private static final long SMALL_TREE_BYTES_MAX = 32 << 10;
+
   private final Map<String, String> values;
   private final Map<String, List<String>> parameters;
   private final HttpHeaders headers;
@@ -196,12 +202,26 @@ public final class HttpCall {
   }
 
   /**
-   * The body as JSON.
+   * The body as JSON. A large tree is charged until the request ends, so a handler may keep it, or
+   * a copy of its parts.
    *
-   * @throws HttpException if it is something else
+   * @throws HttpException if it is something else, or there is no memory for it
    */
   public JsonNode json() {
-    return HttpReply.parse(body);
+    JsonNode tree = HttpReply.parse(body);
+    long bytes = TOKEN_BYTES * tokensOf(tree);
+    if (bytes > SMALL_TREE_BYTES_MAX) {
+      access.responses().keep(bytes, /* isOfChange= */ false);
+    }
+    return tree;
+  }
+
+  private static long tokensOf(JsonNode tree) {
+    long tokens = tree.isObject() ? 1L + tree.size() : 1;
+    for (JsonNode part : tree) {
+      tokens += tokensOf(part);
+    }
+    return tokens;
   }
 
   /** The value of a parameter; empty if it is missing or has no text. */

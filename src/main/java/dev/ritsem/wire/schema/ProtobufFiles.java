@@ -80,6 +80,7 @@ final class ProtobufFiles {
         extensions.add(extension);
       }
     }
+    types.forEach(ProtobufMapEntries::check);
     messages.addAll(types);
     types.forEach(type -> enums.addAll(type.getEnumTypes()));
     types.forEach(type -> add(type.getNestedTypes(), type.getExtensions()));

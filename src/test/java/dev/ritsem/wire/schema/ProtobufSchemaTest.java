@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProtobufSchemaTest {
   private static final List<ReferencedSchema> UNIT =
@@ -155,6 +156,34 @@ class ProtobufSchemaTest {
     assertThat(schema.problemsReading(protobuf(RIDE, UNIT))).isEmpty();
     assertThat(protobuf(RIDE, UNIT).problemsReading(schema)).isEmpty();
     assertThat(schema.normalizedText()).isEqualTo(schema.canonicalText());
+  }
+
+  /** Each entry of a map would get the defaults of all these fields, which no estimate counts. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "optional string key = 1;",
+        "optional string key = 1; optional string value = 2; optional int32 more = 3;",
+        "optional string key = 1; optional string value = 2 [default = 'long'];",
+        "optional string key = 1 [default = 'long']; optional string value = 2;",
+        "optional string key = 1; repeated string value = 2;",
+        "optional string value = 2; optional string key = 1;",
+        "optional M key = 1; optional string value = 2;",
+        "oneof one { string key = 1; string value = 2; }",
+        "optional string key = 1; optional string value = 2; extensions 3 to 9;"
+      })
+  void anEntryOfAMapHasOnlyAKeyAndAValue(String fields) {
+    String text =
+        "message M { repeated E e = 1; } message E { option map_entry = true; " + fields + " }";
+    List<ReferencedSchema> imported = List.of(new ReferencedSchema("m.proto", text));
+
+    assertThatThrownBy(() -> protobuf(text, List.of()))
+        .isInstanceOf(InvalidSchemaException.class)
+        .hasMessageContaining("E has the option map_entry");
+    assertThatThrownBy(() -> protobuf("import 'm.proto'; message N {}", imported))
+        .isInstanceOf(InvalidSchemaException.class)
+        .hasMessageContaining("E has the option map_entry");
   }
 
   @Test

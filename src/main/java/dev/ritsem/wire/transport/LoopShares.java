@@ -135,7 +135,8 @@ public final class LoopShares {
       afterRound.execute(this::endRound);
     }
     long inRound = roundNanosByAccount.merge(account, took, Long::sum);
-    if (inRound > ROUND_NANOS_MAX && areOthersActive(account, now)) {
+    // Others could do nothing during the work, so what counts is the time before it.
+    if (inRound > ROUND_NANOS_MAX && areOthersActive(account, now - inRound)) {
       long excess = Math.max(0, inRound - NO_REST_NANOS);
       limit(account, took > SHORT_NANOS ? Math.min(took, excess) : 0, inRound * TURNS_FACTOR);
     }

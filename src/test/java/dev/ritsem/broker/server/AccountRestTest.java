@@ -93,6 +93,17 @@ class AccountRestTest {
   }
 
   @Test
+  void workThatHasKeptAllOthersSilentIsFollowedByARest() throws Exception {
+    loop.submit(
+            () -> {
+              work(loop, "alice", 0);
+              work(loop, "mallory", 5_000);
+              assertThat(LoopShares.restNanos(loop, "mallory")).isPositive();
+            })
+        .get();
+  }
+
+  @Test
   void workWithinWorkCountsOnceAndTheRestIsBounded() throws Exception {
     LongRounds ofHandler = new LongRounds(clock);
     loop.submit(

@@ -104,6 +104,9 @@ public final class BatchValidator {
     memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
     RecordsCheck check = new RecordsCheck(batch, rules, nowMs, schemas);
     try {
+      if (source == Compression.ZSTD && origin == Origin.CLIENT) {
+        ZstdBlocks.check(batch.recordsBytes());
+      }
       long recordBytes =
           checkRecords(batch, source, check, decompressedMax(batch, rules, origin), decompressed);
       check.throwIfRejected();

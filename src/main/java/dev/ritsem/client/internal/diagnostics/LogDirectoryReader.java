@@ -8,6 +8,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterState.Topic;
 import dev.ritsem.wire.calls.LogDirectoryDetails;
 import dev.ritsem.wire.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.wire.calls.RemoteCopy;
+import dev.ritsem.wire.calls.ResourceReport;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.calls.StorageReport;
 import dev.ritsem.wire.protocol.PartitionOrder;
@@ -104,6 +105,16 @@ public final class LogDirectoryReader {
       return known.stream().anyMatch(directory -> directory.broker() == broker)
           ? null
           : missing.getOrDefault(broker, "it has just started");
+    }
+
+    /** Why a broker may join no ISR; null if no node reports that. */
+    @Nullable String whyDemoted(int broker) {
+      return known.stream()
+          .flatMap(directory -> directory.details().resources().demoted().stream())
+          .filter(demotion -> demotion.broker() == broker)
+          .map(ResourceReport.Demotion::reason)
+          .findFirst()
+          .orElse(null);
     }
 
     /**

@@ -205,6 +205,10 @@ public record PartitionReport(
       return "may be missing acknowledged records and is waiting for node "
           + partition.isr().stream().map(String::valueOf).collect(Collectors.joining(" or "));
     }
+    String demotion = directories.whyDemoted(broker);
+    if (demotion != null) {
+      return "is demoted: " + demotion;
+    }
     Long leaders = bytes.get(partition.leader());
     if (leaders != null && own < leaders) {
       return "is catching up: it has %s%% of the leader's %s"

@@ -15,10 +15,12 @@ import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectory;
 import dev.ritsem.wire.calls.BalanceReport;
 import dev.ritsem.wire.calls.BalancerStatus;
+import dev.ritsem.wire.calls.IntegrityReport;
 import dev.ritsem.wire.calls.LogDirectoryDetails;
 import dev.ritsem.wire.calls.LogDirectoryDetails.OpenFiles;
 import dev.ritsem.wire.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.wire.calls.RemoteCopy;
+import dev.ritsem.wire.calls.ResourceReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -339,6 +341,26 @@ class HealthRulesTest {
             100_000_000_000L,
             Map.of(),
             new LogDirectoryDetails(List.of(), OpenFiles.UNKNOWN, copies)));
+  }
+
+  @Test
+  void aDemotedNodeIsNotSaidToJoin() {
+    ResourceReport resources =
+        new ResourceReport(
+            null, List.of(), List.of(new ResourceReport.Demotion(3, "a disk is full")), List.of());
+    LogDirectoryDetails details =
+        new LogDirectoryDetails(
+            List.of(), OpenFiles.UNKNOWN, Map.of(), IntegrityReport.NONE, List.of(), resources);
+    Map<TopicPartition, Long> bytes = Map.of(new TopicPartition("orders", 0), 100L);
+    LogDirectories directories =
+        directories(
+            new LogDirectory(1, "/data", false, false, 0, bytes, details),
+            new LogDirectory(3, "/data", false, false, 0, bytes, details));
+
+    assertThat(PartitionReport.of(cluster(ALL, partition(1, 1, 2)), "orders", directories))
+        .singleElement()
+        .extracting(PartitionReport::verdict)
+        .isEqualTo("2 of 3 replicas are in sync: node 3 is demoted: a disk is full");
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.ritsem.broker.replication.fetch.FollowerFetchTarget;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -58,19 +59,22 @@ class LargeBatchSimulationTest {
     }
 
     private FollowerFetchTarget counting(FollowerFetchTarget target) {
-      return InterceptedReplicas.replacing(
-          FollowerFetchTarget.class,
+      FollowerFetchTarget counted =
           InterceptedReplicas.listening(
               FollowerFetchTarget.class,
               target,
               "sent",
-              arguments -> putBack -= (int) arguments[0] > FAIR_BYTES ? 1 : 0),
-          "answer",
-          answer -> {
-            putBack +=
-                ((FollowerFetchResponse) answer).payload().sizeInBytes() > FAIR_BYTES ? 1 : 0;
-            return answer;
-          });
+              arguments -> putBack -= (int) arguments[0] > FAIR_BYTES ? 1 : 0);
+      for (String read : List.of("answer", "continueStream")) {
+        counted =
+            InterceptedReplicas.replacing(FollowerFetchTarget.class, counted, read, this::count);
+      }
+      return counted;
+    }
+
+    private Object count(Object answer) {
+      putBack += ((FollowerFetchResponse) answer).payload().sizeInBytes() > FAIR_BYTES ? 1 : 0;
+      return answer;
     }
   }
 

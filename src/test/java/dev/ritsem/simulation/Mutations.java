@@ -62,7 +62,9 @@ final class Mutations {
           fetch.fetchOffset(),
           fetch.fetchOffset() == 0 ? FollowerFetchRequest.NO_EPOCH : fetch.leaderEpoch(),
           fetch.seenHighWatermark(),
-          fetch.maxBytes());
+          fetch.maxBytes(),
+          FollowerFetchRequest.UNREPORTED,
+          fetch.purpose());
     }
   }
 
@@ -80,7 +82,7 @@ final class Mutations {
                     getClass().getClassLoader(),
                     new Class<?>[] {FollowerFetchTarget.class},
                     (proxy, method, arguments) -> {
-                      if (method.getName().equals("answer")) {
+                      if (Set.of("answer", "continueStream").contains(method.getName())) {
                         reportForAll(process, target, (FollowerFetchRequest) arguments[1]);
                       }
                       return method.invoke(target, arguments);

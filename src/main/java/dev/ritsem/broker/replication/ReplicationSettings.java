@@ -32,8 +32,8 @@ public final class ReplicationSettings {
       Setting.ofInt("replica.fetch.max.bytes", 1_048_576)
           .atLeast(0)
           .documentation(
-              "Maximum bytes per partition in a follower's fetch. A single larger batch is still"
-                  + " returned.")
+              "Maximum bytes per partition that a leader sends before the follower confirms them, and"
+                  + " so per round trip. A single larger batch is still sent.")
           .build();
 
   private ReplicationSettings() {}

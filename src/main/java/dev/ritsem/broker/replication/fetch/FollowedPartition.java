@@ -6,7 +6,9 @@ public interface FollowedPartition {
    * Sends a fetch request. A partition has at most one in flight: the next one follows a response
    * that {@linkplain FollowerFetchResponse#endsFetch ends} it, or {@link
    * FollowerFetchListener#linkUp}. While the link is down a request is dropped, because linkUp
-   * requests another one. A request replaces the one in flight.
+   * requests another one. A request replaces the one in flight, but a {@linkplain
+   * FollowerFetchRequest.Purpose#CONFIRM confirmation} belongs to it, and is dropped if it has
+   * ended.
    *
    * @throws IllegalArgumentException if the request is for another partition
    */

@@ -10,13 +10,16 @@ import org.jspecify.annotations.Nullable;
  * replica. It also confirms that the follower has all records before the fetch offset, which moves
  * the leader's high watermark.
  *
+ * <p>Near the end of the log, one request opens a stream: the leader goes on sending as it appends,
+ * and the follower only {@linkplain Purpose#CONFIRM confirms} what has arrived.
+ *
  * @param leaderEpoch the leader epoch that the follower follows; the leader rejects any other
  * @param fetchOffset the follower's log end offset
  * @param lastFetchedEpoch the leader epoch of the follower's last record, from which the leader
  *     computes where the logs diverge (KIP-595); -1 if its log is empty
  * @param seenHighWatermark the high watermark that the follower knows; -1 if it knows none
- * @param maxBytes the maximum size of the records in a response; a larger first batch is sent
- *     anyway
+ * @param maxBytes the maximum size of the records that are sent and not confirmed; the last batch
+ *     may exceed it
  * @param logStartOffset the log start offset that the follower has journaled; {@link #UNREPORTED}
  *     in a request for a repair or a digest
  * @param purgeMark the follower's if its log ends below it, as during a copy of a compacted log;
@@ -49,6 +52,11 @@ public record FollowerFetchRequest(
      * usual.
      */
     REFETCH,
+    /**
+     * Reports progress in the stream that an earlier request has opened. Records after the fetch
+     * offset may be on their way, and are not sent again.
+     */
+    CONFIRM,
     /**
      * For a damaged range, from any replica. Confirms nothing, and the leader epochs are ignored.
      */
@@ -161,11 +169,19 @@ public record FollowerFetchRequest(
   }
 
   FollowerFetchRequest withMaxBytes(int bytes) {
+    return with(fetchOffset, bytes);
+  }
+
+  FollowerFetchRequest withFetchOffset(long offset) {
+    return with(offset, maxBytes);
+  }
+
+  private FollowerFetchRequest with(long offset, int bytes) {
     return new FollowerFetchRequest(
         topicId,
         partition,
         leaderEpoch,
-        fetchOffset,
+        offset,
         lastFetchedEpoch,
         seenHighWatermark,
         bytes,

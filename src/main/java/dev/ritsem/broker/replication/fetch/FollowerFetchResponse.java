@@ -28,13 +28,15 @@ public sealed interface FollowerFetchResponse {
   }
 
   /**
-   * The records from the fetch offset on. Without a record it only has the offsets: the request
-   * <em>stays</em> at the leader, and the follower must not send another one.
+   * The records from the fetch offset on, or the next ones of a stream. Without a record it only
+   * has the offsets, and the request <em>stays</em> at the leader.
    *
    * @param highWatermark the leader's; may be higher than the last record here
    * @param logStartOffset the leader's
    * @param logEndOffset the leader's
    * @param records complete batches; the receiver releases them
+   * @param nextOffset an offset of the batch with which the leader continues without being asked;
+   *     {@link FollowerFetchRequest#NO_OFFSET} if the records end the request, or there are none
    */
   record Records(
       TopicId topicId,
@@ -43,16 +45,55 @@ public sealed interface FollowerFetchResponse {
       long highWatermark,
       long logStartOffset,
       long logEndOffset,
-      RecordsSlice records)
+      RecordsSlice records,
+      long nextOffset)
       implements FollowerFetchResponse {
+
+    /** A response that is not part of a stream. */
+    public Records(
+        TopicId topicId,
+        int partition,
+        int leaderEpoch,
+        long highWatermark,
+        long logStartOffset,
+        long logEndOffset,
+        RecordsSlice records) {
+      this(
+          topicId,
+          partition,
+          leaderEpoch,
+          highWatermark,
+          logStartOffset,
+          logEndOffset,
+          records,
+          FollowerFetchRequest.NO_OFFSET);
+    }
+
+    public boolean isEmpty() {
+      return records.sizeInBytes() == 0;
+    }
+
     @Override
     public boolean endsFetch() {
-      return records.sizeInBytes() > 0;
+      return !isEmpty() && nextOffset == FollowerFetchRequest.NO_OFFSET;
     }
 
     @Override
     public RecordsSlice payload() {
       return records;
+    }
+  }
+
+  /**
+   * The stream ends, because the follower has fallen behind or needs another kind of response. The
+   * leader gives those only to a request that describes the follower's whole log, so the follower
+   * fetches again.
+   */
+  record StreamEnded(TopicId topicId, int partition, int leaderEpoch)
+      implements FollowerFetchResponse {
+    @Override
+    public boolean endsFetch() {
+      return true;
     }
   }
 

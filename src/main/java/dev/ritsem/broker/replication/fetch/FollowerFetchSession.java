@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's side of a follower's connection. It keeps the follower's fetch requests, at most one
- * per partition, until their partitions have new records, and responds to them in turn.
+ * per partition, until their partitions have new records, and responds to them in turn. A request
+ * near the end of its log becomes a stream, which sends as far as its {@link SendWindow} allows.
  *
  * <p>Partitions with something to send are in one {@link FollowerFetchQueue}. Each sends once, not
- * more than {@value #FAIR_BYTES} bytes while others wait, and is queued again with its next
- * request. Nothing is read from a log before the connection can take it.
+ * more than {@value #FAIR_BYTES} bytes while others wait, and is queued again when it has more.
+ * Nothing is read from a log before the connection can take it.
  *
  * <p>A larger batch cannot be divided, so its partition moves to a second queue. The two queues
  * share the connection by bytes: small appends do not wait for every large batch, and large batches
@@ -170,6 +171,12 @@ public final class FollowerFetchSession {
     PendingFollowerFetch.Key key =
         new PendingFollowerFetch.Key(fetch.topicId(), fetch.partition(), Kind.of(fetch));
     PendingFollowerFetch pending = fetches.get(key);
+    if (fetch.purpose() == FollowerFetchRequest.Purpose.CONFIRM) {
+      if (pending != null && pending.confirm(fetchId, fetch)) {
+        enqueue(pending, fetch);
+      }
+      return;
+    }
     if (pending == null) {
       pending = new PendingFollowerFetch(key, this);
       FollowerFetchResponse refusal = admit(pending, fetch);
@@ -180,6 +187,10 @@ public final class FollowerFetchSession {
       fetches.put(key, pending);
     }
     pending.take(fetchId, fetch);
+    enqueue(pending, fetch);
+  }
+
+  private void enqueue(PendingFollowerFetch pending, FollowerFetchRequest fetch) {
     if (!outbound.isWritable()) {
       tellOwner(pending, fetch);
     }
@@ -234,7 +245,11 @@ public final class FollowerFetchSession {
       FollowerFetchTarget partition,
       FollowerFetchRequest fetch,
       int maxBytes) {
-    FollowerFetchResponse answer = partition.answer(follower, fetch, maxBytes);
+    SendWindow window = pending.window;
+    FollowerFetchResponse answer =
+        window == null
+            ? partition.answer(follower, fetch, maxBytes)
+            : partition.continueStream(follower, fetch, window.nextOffset(), maxBytes);
     if (pending.isUnconfirmed && !(answer instanceof FollowerFetchResponse.Refused)) {
       releasePlace(pending);
     }
@@ -365,7 +380,7 @@ public final class FollowerFetchSession {
     }
     long maxBytes = Math.min(allowedBytes, isAnyQueued() ? FAIR_BYTES : Long.MAX_VALUE);
     FollowerFetchResponse answer =
-        ask(pending, partition, fetch, (int) Math.min(maxBytes, fetch.maxBytes()));
+        ask(pending, partition, fetch, (int) Math.min(maxBytes, pending.room(fetch)));
     if (answer instanceof FollowerFetchResponse.Refused
         && pending.parkUntilLeadership(partition, fetch)) {
       return;
@@ -382,14 +397,20 @@ public final class FollowerFetchSession {
     pending.progressWanted = false;
     if (answer.endsFetch()) {
       end(pending, answer);
+      return;
+    }
+    FollowerFetchResponse.Records records = (FollowerFetchResponse.Records) answer;
+    if (!records.isEmpty()) {
+      pending.streamed(fetch, records);
+      countRecords(pending, records);
+      send(pending.fetchId, records);
+    } else if (progressWanted && !pending.knows(records)) {
+      pending.sent(records);
+      send(pending.fetchId, records);
     } else {
-      FollowerFetchResponse.Records offsets = (FollowerFetchResponse.Records) answer;
-      if (progressWanted && !pending.knows(offsets)) {
-        pending.sent(offsets);
-        send(pending.fetchId, offsets);
-      } else {
-        release(offsets);
-      }
+      release(records);
+    }
+    if (!closed) {
       pending.park(partition, fetch);
     }
   }
@@ -414,27 +435,26 @@ public final class FollowerFetchSession {
 
   /** Sends an answer after which no fetch is pending. */
   private void end(PendingFollowerFetch pending, FollowerFetchResponse answer) {
-    pending.state = State.IDLE;
-    pending.fetch = null;
+    pending.endFetch();
     if (answer instanceof FollowerFetchResponse.Records records) {
-      pending.sent(records);
-      Objects.requireNonNull(pending.partition).sent(records.records().sizeInBytes());
-      throttle.copied(
-          records.topicId(),
-          records.partition(),
-          follower.id(),
-          records.records().sizeInBytes(),
-          clock.nanoTime());
-      if (keepalive.carriedRecords() && keepaliveTimer != null) {
-        keepaliveTimer.cancel();
-        scheduleKeepalive();
-      }
+      countRecords(pending, records);
     }
     if (answer instanceof FollowerFetchResponse.Refused || pending.key.kind() != Kind.REPLICATION) {
       // The next fetch may find another replica of the same partition, or none.
       remove(pending);
     }
     send(pending.fetchId, answer);
+  }
+
+  private void countRecords(PendingFollowerFetch pending, FollowerFetchResponse.Records records) {
+    int bytes = records.records().sizeInBytes();
+    pending.sent(records);
+    Objects.requireNonNull(pending.partition).sent(bytes);
+    throttle.copied(records.topicId(), records.partition(), follower.id(), bytes, clock.nanoTime());
+    if (keepalive.carriedRecords() && keepaliveTimer != null) {
+      keepaliveTimer.cancel();
+      scheduleKeepalive();
+    }
   }
 
   private void send(long fetchId, FollowerFetchResponse answer) {

@@ -31,6 +31,19 @@ public interface FollowerFetchTarget {
   FollowerFetchResponse answer(FollowerId follower, FollowerFetchRequest fetch, int maxBytes);
 
   /**
+   * Like {@link #answer}, in a stream that an earlier answer has opened: the records begin with the
+   * batch that has the given offset.
+   *
+   * @param fetch the follower's last confirmation, or else the request that opened the stream
+   * @return records, a refusal, or the end of the stream
+   */
+  default FollowerFetchResponse continueStream(
+      FollowerId follower, FollowerFetchRequest fetch, long offset, int maxBytes) {
+    return new FollowerFetchResponse.StreamEnded(
+        fetch.topicId(), fetch.partition(), fetch.leaderEpoch());
+  }
+
+  /**
    * What the request takes beyond the usual memory of its kind. Only an {@link #answer} changes it.
    */
   default int extraBytes() {

@@ -8,6 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * limit, until half of it or less is out. Thread-safe; handing out happens on one thread.
  */
 final class HandedOutBytes {
+  /** Even a tiny response keeps a whole read buffer, so it counts for this part of the limit. */
+  private static final int RESPONSES_MAX = 1_024;
+
   private final long bytesMax;
   private final Runnable onRoom;
   private final AtomicLong out = new AtomicLong();
@@ -22,7 +25,8 @@ final class HandedOutBytes {
   }
 
   /** Counts bytes as handed out. The result releases them, once however often it is run. */
-  Runnable handOut(int bytes, Runnable release) {
+  Runnable handOut(int recordBytes, Runnable release) {
+    long bytes = Math.max(recordBytes, bytesMax / RESPONSES_MAX);
     if (out.addAndGet(bytes) > bytesMax) {
       full.set(true);
       noticeRoom(out.get());

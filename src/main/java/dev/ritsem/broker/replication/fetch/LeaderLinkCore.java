@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -130,17 +131,19 @@ public final class LeaderLinkCore implements LeaderLink {
     if (state != State.UP || following.isCancelled()) {
       return;
     }
-    fetches.remove(following.fetchId());
+    if (fetch.purpose() != FollowerFetchRequest.Purpose.CONFIRM) {
+      fetches.remove(following.fetchId());
+    } else if (!fetches.containsKey(following.fetchId())) {
+      return;
+    }
     long allowedBytes =
         throttle.allowedBytes(following.topicId(), following.partition(), self, clock.nanoTime());
     if (allowedBytes == 0) {
       holdBack(following, fetch);
-      return;
+    } else {
+      following.hold(null);
+      send(following, fetch, allowedBytes);
     }
-    following.hold(null);
-    send(
-        following,
-        allowedBytes < fetch.maxBytes() ? fetch.withMaxBytes((int) allowedBytes) : fetch);
   }
 
   private void holdBack(LinkedPartition following, FollowerFetchRequest fetch) {
@@ -149,19 +152,23 @@ public final class LeaderLinkCore implements LeaderLink {
         transport.after(
             ReplicationThrottle.AGAIN_MS,
             () -> {
-              if (fetch.equals(following.held())) {
-                sendFetch(following, fetch);
+              FollowerFetchRequest held = following.held();
+              if (fetch.equals(held)) {
+                sendFetch(following, held);
               }
             });
   }
 
-  private void send(LinkedPartition following, FollowerFetchRequest fetch) {
+  private void send(LinkedPartition following, FollowerFetchRequest fetch, long allowedBytes) {
     reportMemory(/* repeats= */ false);
-    lastFetchId++;
-    following.fetches(lastFetchId, fetch);
-    fetches.put(lastFetchId, following);
+    if (fetch.purpose() != FollowerFetchRequest.Purpose.CONFIRM) {
+      following.fetches(++lastFetchId, fetch);
+      fetches.put(lastFetchId, following);
+    }
     keepalive.sent();
-    transport.sendFetch(lastFetchId, fetch);
+    transport.sendFetch(
+        following.fetchId(),
+        allowedBytes < fetch.maxBytes() ? fetch.withMaxBytes((int) allowedBytes) : fetch);
   }
 
   private void remove(LinkedPartition following) {
@@ -270,12 +277,12 @@ public final class LeaderLinkCore implements LeaderLink {
       return false;
     }
     FollowerFetchResponse answer = message.toAnswer(following.topicId(), following.partition());
+    FollowerFetchRequest fetch = Objects.requireNonNull(following.lastFetch());
     if (answer.endsFetch()) {
       fetches.remove(message.fetchId());
     }
-    if (!(answer instanceof FollowerFetchResponse.Records records)
-        || records.records().sizeInBytes() == 0) {
-      following.listener().answered(answer, () -> {});
+    if (!(answer instanceof FollowerFetchResponse.Records records) || records.isEmpty()) {
+      following.listener().answered(fetch, answer, () -> {});
       return false;
     }
     throttle.copied(
@@ -292,7 +299,7 @@ public final class LeaderLinkCore implements LeaderLink {
     if (handedOut.isFull()) {
       adaptReading();
     }
-    following.listener().answered(answer, giveBack);
+    following.listener().answered(fetch, answer, giveBack);
     return true;
   }
 

@@ -14,7 +14,7 @@ final class LinkedPartition implements FollowedPartition {
   /** The id of the newest fetch through the present connection; 0 before the first. */
   private long fetchId;
 
-  /** The newest fetch through the present connection; null before the first. */
+  /** The newest fetch through the present connection, not a confirmation; null before the first. */
   private @Nullable FollowerFetchRequest lastFetch;
 
   /** A fetch that a throttle holds back; null if there is none. */

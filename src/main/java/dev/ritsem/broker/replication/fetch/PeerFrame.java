@@ -27,7 +27,8 @@ import java.nio.ByteBuffer;
  *                   2 forget     fetch id i64 | topic id 16 bytes | partition i32
  *                   3 memory     is short u8; while it is, and once when it ends
  *  to the follower 16 records    fetch id i64 | leader epoch i32 | high watermark i64
- *                                | log start offset i64 | log end offset i64 | batches, at least one byte
+ *                                | log start offset i64 | log end offset i64 | next offset i64
+ *                                | batches, at least one byte
  *                  17 progress   fetch id i64 | leader epoch i32 | high watermark i64
  *                                | log start offset i64 | log end offset i64
  *                  18 diverging  fetch id i64 | leader epoch i32 | epoch i32 | end offset i64
@@ -42,12 +43,14 @@ import java.nio.ByteBuffer;
  *                                | compacted before i64 | value i64
  *                  24 unverifiable
  *                                fetch id i64 | leader epoch i32
+ *                  25 stream ended
+ *                                fetch id i64 | leader epoch i32
  *  both ways       32 ping
  * </pre>
  *
- * <p>The follower increases the fetch id with each fetch of a connection. The response repeats it,
- * so that the follower recognises a late response to a fetch that has timed out. A length that does
- * not fit the type, an unknown type and a value out of its range are errors.
+ * <p>The follower increases the fetch id with each fetch of a connection. Responses and
+ * confirmations repeat it, so that both sides recognise those of a fetch that was replaced. A
+ * length that does not fit the type, an unknown type and a value out of its range are errors.
  */
 public sealed interface PeerFrame {
   byte FETCH = 1;
@@ -65,6 +68,7 @@ public sealed interface PeerFrame {
   byte PURGED = 22;
   byte DIGEST = 23;
   byte UNVERIFIABLE = 24;
+  byte STREAM_ENDED = 25;
   byte PING = 32;
 
   int LENGTH_BYTES = 4;
@@ -74,6 +78,7 @@ public sealed interface PeerFrame {
   int DIGEST_BYTES = 1 + 8 + 4 + 8 + 8 + 8 + 8 + 1 + 8 + 8;
   int FORGET_BYTES = 1 + 8 + 16 + 4;
   int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8 + 8;
+  int STREAM_ENDED_BYTES = 1 + 8 + 4;
   int START_MOVED_BYTES = 1 + 8 + 4 + 8 + 8;
   int DIVERGING_BYTES = 1 + 8 + 4 + 4 + 8;
   int UNVERIFIABLE_BYTES = 1 + 8 + 4;
@@ -81,6 +86,9 @@ public sealed interface PeerFrame {
   int REFUSED_BYTES = 1 + 8 + 4 + 2;
   int PING_BYTES = 1;
   int MEMORY_BYTES = 1 + 1;
+
+  /** Without the batches. */
+  int RECORDS_BYTES = PROGRESS_BYTES + 8;
 
   /** Without the state. */
   int RESTART_BYTES = 1 + 8 + 4 + 8 + 8;
@@ -111,12 +119,28 @@ public sealed interface PeerFrame {
       long highWatermark,
       long logStartOffset,
       long logEndOffset,
-      RecordsSlice records)
+      RecordsSlice records,
+      long nextOffset)
       implements Answer {
     @Override
     public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
       return new FollowerFetchResponse.Records(
-          topicId, partition, leaderEpoch, highWatermark, logStartOffset, logEndOffset, records);
+          topicId,
+          partition,
+          leaderEpoch,
+          highWatermark,
+          logStartOffset,
+          logEndOffset,
+          records,
+          nextOffset);
+    }
+  }
+
+  /** {@link FollowerFetchResponse.StreamEnded}. */
+  record StreamEnded(long fetchId, int leaderEpoch) implements Answer {
+    @Override
+    public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
+      return new FollowerFetchResponse.StreamEnded(topicId, partition, leaderEpoch);
     }
   }
 
@@ -215,8 +239,9 @@ public sealed interface PeerFrame {
   static PeerFrame readAtFollower(ByteBuffer frame) {
     byte type = type(frame);
     return switch (type) {
-      case RECORDS -> readRecords(atLeast(frame, PROGRESS_BYTES + 1));
+      case RECORDS -> readRecords(atLeast(frame, RECORDS_BYTES + 1));
       case PROGRESS -> readRecords(exactly(frame, PROGRESS_BYTES));
+      case STREAM_ENDED -> readStreamEnded(exactly(frame, STREAM_ENDED_BYTES));
       case START_MOVED -> readStartMoved(exactly(frame, START_MOVED_BYTES));
       case DIVERGING -> readDiverging(exactly(frame, DIVERGING_BYTES));
       case UNVERIFIABLE -> readUnverifiable(exactly(frame, UNVERIFIABLE_BYTES));
@@ -259,6 +284,7 @@ public sealed interface PeerFrame {
       case 1 -> FollowerFetchRequest.Purpose.REFETCH;
       case 2 -> FollowerFetchRequest.Purpose.REPAIR;
       case 3 -> FollowerFetchRequest.Purpose.DIGEST;
+      case 4 -> FollowerFetchRequest.Purpose.CONFIRM;
       default -> throw new IllegalArgumentException("unknown fetch purpose " + code);
     };
   }
@@ -311,9 +337,15 @@ public sealed interface PeerFrame {
     long highWatermark = notNegative("high watermark", frame.getLong());
     long logStartOffset = notNegative("log start offset", frame.getLong());
     long logEndOffset = notNegative("log end offset", frame.getLong());
+    long nextOffset = frame.hasRemaining() ? frame.getLong() : FollowerFetchRequest.NO_OFFSET;
     RecordsSlice records =
         frame.hasRemaining() ? new MemoryRecordsSlice(frame) : RecordsSlice.EMPTY;
-    return new Records(fetchId, leaderEpoch, highWatermark, logStartOffset, logEndOffset, records);
+    return new Records(
+        fetchId, leaderEpoch, highWatermark, logStartOffset, logEndOffset, records, nextOffset);
+  }
+
+  private static PeerFrame readStreamEnded(ByteBuffer frame) {
+    return new StreamEnded(frame.getLong(), notNegative("leader epoch", frame.getInt()));
   }
 
   private static PeerFrame readStartMoved(ByteBuffer frame) {
@@ -391,6 +423,7 @@ public sealed interface PeerFrame {
               case REFETCH -> (byte) 1;
               case REPAIR -> (byte) 2;
               case DIGEST -> (byte) 3;
+              case CONFIRM -> (byte) 4;
             });
     DigestRequest digest = fetch.digest();
     if (digest != null) {
@@ -432,14 +465,9 @@ public sealed interface PeerFrame {
   /** Writes an answer with its length, but without its payload, which follows. */
   static void writeAnswer(ByteBuffer to, long fetchId, FollowerFetchResponse answer) {
     if (answer instanceof FollowerFetchResponse.Records records) {
-      int recordBytes = records.records().sizeInBytes();
-      to.putInt(Math.addExact(PROGRESS_BYTES, recordBytes))
-          .put(recordBytes == 0 ? PROGRESS : RECORDS)
-          .putLong(fetchId)
-          .putInt(records.leaderEpoch())
-          .putLong(records.highWatermark())
-          .putLong(records.logStartOffset())
-          .putLong(records.logEndOffset());
+      writeRecords(to, fetchId, records);
+    } else if (answer instanceof FollowerFetchResponse.StreamEnded) {
+      to.putInt(STREAM_ENDED_BYTES).put(STREAM_ENDED).putLong(fetchId).putInt(answer.leaderEpoch());
     } else if (answer instanceof FollowerFetchResponse.StartMoved moved) {
       to.putInt(START_MOVED_BYTES)
           .put(START_MOVED)
@@ -480,6 +508,23 @@ public sealed interface PeerFrame {
           .putLong(fetchId)
           .putInt(refused.leaderEpoch())
           .putShort(refused.error().code());
+    }
+  }
+
+  private static void writeRecords(
+      ByteBuffer to, long fetchId, FollowerFetchResponse.Records records) {
+    if (records.isEmpty()) {
+      to.putInt(PROGRESS_BYTES).put(PROGRESS);
+    } else {
+      to.putInt(Math.addExact(RECORDS_BYTES, records.records().sizeInBytes())).put(RECORDS);
+    }
+    to.putLong(fetchId)
+        .putInt(records.leaderEpoch())
+        .putLong(records.highWatermark())
+        .putLong(records.logStartOffset())
+        .putLong(records.logEndOffset());
+    if (!records.isEmpty()) {
+      to.putLong(records.nextOffset());
     }
   }
 

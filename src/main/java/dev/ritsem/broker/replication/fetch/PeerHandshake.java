@@ -32,9 +32,9 @@ public final class PeerHandshake {
   public static final int RESPONSE_BYTES = 4 + 2 + 2;
 
   /** The versions of the frames that this node speaks. */
-  public static final short LOWEST_VERSION = 4;
+  public static final short LOWEST_VERSION = 5;
 
-  public static final short HIGHEST_VERSION = 4;
+  public static final short HIGHEST_VERSION = 5;
 
   /** How many connections one broker may have to another. */
   public static final int CONNECTIONS_MAX = 64;

@@ -15,7 +15,7 @@ final class PendingFollowerFetch {
   private static final long UNKNOWN_OFFSET = -1L;
 
   enum State {
-    /** No fetch that is not answered. */
+    /** Waits for the follower: its fetch is answered, or its window is full. */
     IDLE,
     /** In a queue of partitions that send. */
     READY,
@@ -54,7 +54,7 @@ final class PendingFollowerFetch {
 
     static Kind of(FollowerFetchRequest fetch) {
       return switch (fetch.purpose()) {
-        case REPLICATE, REFETCH -> REPLICATION;
+        case REPLICATE, REFETCH, CONFIRM -> REPLICATION;
         case REPAIR -> REPAIR;
         case DIGEST -> DIGEST;
       };
@@ -82,8 +82,11 @@ final class PendingFollowerFetch {
   /** The id of the newest fetch. */
   long fetchId;
 
-  /** The newest fetch; null if it was answered. */
+  /** The newest fetch, or its newest confirmation; null if it has ended. */
   @Nullable FollowerFetchRequest fetch;
+
+  /** Null unless the fetch has become a stream. */
+  @Nullable SendWindow window;
 
   /** Whether a response with offsets alone is to be sent when the turn comes. */
   boolean progressWanted;
@@ -120,23 +123,59 @@ final class PendingFollowerFetch {
     }
     fetchId = id;
     fetch = newest;
+    window = null;
     sentHighWatermark = newest.seenHighWatermark();
+  }
+
+  /** Returns false for a confirmation of a stream that has ended. */
+  boolean confirm(long id, FollowerFetchRequest confirmation) {
+    if (window == null || id != fetchId) {
+      return false;
+    }
+    window.confirmed(confirmation.fetchOffset());
+    fetch = confirmation;
+    sentHighWatermark = confirmation.seenHighWatermark();
+    return true;
+  }
+
+  /** How much the follower accepts now. */
+  int room(FollowerFetchRequest newest) {
+    return window == null ? newest.maxBytes() : window.room(newest.maxBytes());
+  }
+
+  /** Records go to the follower, and the fetch stays. */
+  void streamed(FollowerFetchRequest newest, FollowerFetchResponse.Records records) {
+    if (window == null) {
+      window = new SendWindow(newest.fetchOffset());
+    }
+    window.sent(records);
+  }
+
+  void endFetch() {
+    state = State.IDLE;
+    fetch = null;
+    window = null;
   }
 
   /** Forgets the request, the replica, and what was sent. */
   void reset() {
     cancelWaiters();
-    state = State.IDLE;
-    fetch = null;
+    endFetch();
     partition = null;
     progressWanted = false;
     sentLogStartOffset = UNKNOWN_OFFSET;
   }
 
-  /** Sets the waiters; they may have news before this method returns. */
+  /** Sets the waiters unless the window is full; they may have news before this method returns. */
   void park(FollowerFetchTarget found, FollowerFetchRequest parked) {
+    if (room(parked) == 0) {
+      state = State.IDLE;
+      return;
+    }
     state = State.PARKED;
-    appendWaiter = found.awaitAppend(parked, onAppend);
+    appendWaiter =
+        found.awaitAppend(
+            window == null ? parked : parked.withFetchOffset(window.nextOffset()), onAppend);
     if (!progressed.get()) {
       // Else it is looked at soon in any case.
       progressWaiter = found.awaitProgress(sentHighWatermark, sentLogStartOffset, onProgress);

@@ -51,7 +51,8 @@ final class PeerRequest<T> implements FollowerFetchListener {
   }
 
   @Override
-  public void answered(FollowerFetchResponse response, Runnable release) {
+  public void answered(
+      FollowerFetchRequest fetch, FollowerFetchResponse response, Runnable release) {
     try {
       if (response.endsFetch()) {
         result.complete(reader.apply(response));

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,21 @@ public final class FetchResponder implements FollowerFetchTarget {
   @Override
   public FollowerFetchResponse answer(
       FollowerId follower, FollowerFetchRequest request, int maxBytes) {
+    return asLeader(follower, request, log -> firstResponse(follower, request, log, maxBytes));
+  }
+
+  @Override
+  public FollowerFetchResponse continueStream(
+      FollowerId follower, FollowerFetchRequest request, long offset, int maxBytes) {
+    return asLeader(
+        follower, request, log -> nextResponse(follower, request, log, offset, maxBytes));
+  }
+
+  /** Responds from the log if it is open, and this replica leads the follower. */
+  private FollowerFetchResponse asLeader(
+      FollowerId follower,
+      FollowerFetchRequest request,
+      Function<Log, FollowerFetchResponse> response) {
     ReplicaStatus status = partition.status();
     IdleState idle = status.idle();
     IdleState.View idleState = idle == null ? null : idle.view();
@@ -95,31 +111,8 @@ public final class FetchResponder implements FollowerFetchTarget {
     if (refusal != ErrorCode.NONE || log == null) {
       return refuse(follower, request, status.leaderEpoch(), refusal);
     }
-    if (request.purpose() == FollowerFetchRequest.Purpose.REFETCH) {
-      log.integrity().suspect(request.fetchOffset());
-    }
-    LogView view = log.view();
     try {
-      if (maxBytes > 0 && beginsAfterCopied(view, request)) {
-        return restart(follower.id(), log, request);
-      }
-      boolean mayRead =
-          maxBytes > 0 && isInMemory(follower.id(), view, request.fetchOffset(), maxBytes);
-      FollowerFetchResponse answer = LeaderResponse.to(request, view, mayRead ? maxBytes : 0);
-      if (!discards.allows(follower.id(), log, request, answer)) {
-        return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
-      }
-      if (answer instanceof FollowerFetchResponse.Records
-          || answer instanceof FollowerFetchResponse.StartMoved) {
-        if (request.fetchOffset() == view.logEndOffset()) {
-          partition.logMemory().caughtUp(follower.id());
-        }
-        tellOwner(follower, request);
-      } else if (answer instanceof FollowerFetchResponse.Purged purged && maxBytes > 0) {
-        // Without bytes the session only probes, and drops the answer.
-        discards.copyBegins(follower.id(), purged.mark());
-      }
-      return answer;
+      return response.apply(log);
     } catch (LogIoException | WireException e) {
       // The segment was deleted since the view was taken, or is damaged, which its repair reports.
       forgetReadAhead(follower.id());
@@ -128,6 +121,49 @@ public final class FetchResponder implements FollowerFetchTarget {
       }
       return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
     }
+  }
+
+  private FollowerFetchResponse firstResponse(
+      FollowerId follower, FollowerFetchRequest request, Log log, int maxBytes) {
+    if (request.purpose() == FollowerFetchRequest.Purpose.REFETCH) {
+      log.integrity().suspect(request.fetchOffset());
+    }
+    LogView view = log.view();
+    if (maxBytes > 0 && beginsAfterCopied(view, request)) {
+      return restart(follower.id(), log, request);
+    }
+    boolean mayRead =
+        maxBytes > 0 && isInMemory(follower.id(), view, request.fetchOffset(), maxBytes);
+    FollowerFetchResponse answer = LeaderResponse.to(request, view, mayRead ? maxBytes : 0);
+    if (!discards.allows(follower.id(), log, request, answer)) {
+      return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
+    }
+    if (answer instanceof FollowerFetchResponse.Records
+        || answer instanceof FollowerFetchResponse.StartMoved) {
+      acceptOffset(follower, request, view);
+    } else if (answer instanceof FollowerFetchResponse.Purged purged && maxBytes > 0) {
+      // Without bytes the session only probes, and drops the answer.
+      discards.copyBegins(follower.id(), purged.mark());
+    }
+    return answer;
+  }
+
+  private FollowerFetchResponse nextResponse(
+      FollowerId follower, FollowerFetchRequest request, Log log, long offset, int maxBytes) {
+    LogView view = log.view();
+    FollowerFetchResponse answer = LeaderResponse.inStream(request, view, offset, maxBytes);
+    if (answer instanceof FollowerFetchResponse.Records) {
+      acceptOffset(follower, request, view);
+    }
+    return answer;
+  }
+
+  /** The follower has all that the leader has before the fetch offset. */
+  private void acceptOffset(FollowerId follower, FollowerFetchRequest request, LogView view) {
+    if (request.fetchOffset() == view.logEndOffset()) {
+      partition.logMemory().caughtUp(follower.id());
+    }
+    tellOwner(follower, request);
   }
 
   @Override

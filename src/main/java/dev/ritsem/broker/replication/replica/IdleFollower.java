@@ -78,7 +78,8 @@ final class IdleFollower implements IdleRole, FollowerFetchListener {
   }
 
   @Override
-  public void answered(FollowerFetchResponse response, Runnable release) {
+  public void answered(
+      FollowerFetchRequest fetch, FollowerFetchResponse response, Runnable release) {
     release.run();
     if (response instanceof FollowerFetchResponse.Refused) {
       fetchLater();
@@ -88,9 +89,9 @@ final class IdleFollower implements IdleRole, FollowerFetchListener {
   }
 
   private boolean changesLog(FollowerFetchResponse response) {
-    return response.endsFetch()
-        || (response instanceof FollowerFetchResponse.Records offsets
-            && offsets.logStartOffset() > log.logStartOffset());
+    return !(response instanceof FollowerFetchResponse.Records records)
+        || !records.isEmpty()
+        || records.logStartOffset() > log.logStartOffset();
   }
 
   private synchronized void fetchLater() {

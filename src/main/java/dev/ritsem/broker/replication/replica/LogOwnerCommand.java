@@ -18,6 +18,7 @@ import dev.ritsem.broker.replication.DeleteRecordsResult;
 import dev.ritsem.broker.replication.extension.PendingAppend;
 import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.fetch.FollowerFetchListener;
+import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.broker.replication.fetch.FollowerId;
 import dev.ritsem.broker.replication.role.AppendRequest;
@@ -206,12 +207,16 @@ public sealed interface LogOwnerCommand {
    */
   record LeaderResponded(
       FollowerRole role,
+      FollowerFetchRequest fetch,
       FollowerFetchResponse response,
       Runnable releaseRecords,
       ReplicaHandle partition)
       implements FollowerCommand, DeadLetterSuppression {
     @Override
     public void apply() {
+      if (!role.awaits(fetch)) {
+        return;
+      }
       if (response instanceof FollowerFetchResponse.Records fetched) {
         partition.metrics().count(Event.REPLICATION_BYTES_IN, fetched.records().sizeInBytes());
         role.responded(response);
@@ -239,8 +244,9 @@ public sealed interface LogOwnerCommand {
   record LeaderListener(FollowerRole role, ActorRef<LogOwnerCommand> actor, ReplicaHandle partition)
       implements FollowerFetchListener {
     @Override
-    public void answered(FollowerFetchResponse response, Runnable release) {
-      actor.tell(new LeaderResponded(role, response, release, partition));
+    public void answered(
+        FollowerFetchRequest fetch, FollowerFetchResponse response, Runnable release) {
+      actor.tell(new LeaderResponded(role, fetch, response, release, partition));
     }
 
     @Override

@@ -6,6 +6,9 @@ import dev.ritsem.base.BrokerId;
 final class FollowerProgress {
   static final long UNKNOWN = -1L;
 
+  /** Longer than a round trip to any follower, during which it confirms only earlier records. */
+  private static final long GOAL_MS_MAX = 1_000;
+
   private final BrokerId id;
 
   /** Broker epoch of the last fetch request. */
@@ -18,7 +21,11 @@ final class FollowerProgress {
   private long caughtUpMs;
 
   private long lastPullMs;
-  private long leaderEndAtLastFetch = Long.MAX_VALUE;
+
+  /** The leader's log end at {@link #goalMs}: a follower that gets there was caught up then. */
+  private long goal = Long.MAX_VALUE;
+
+  private long goalMs;
 
   private boolean linked;
 
@@ -78,18 +85,21 @@ final class FollowerProgress {
   /**
    * Processes a fetch request, whose offset is the follower's log end. A follower that is always
    * slightly behind a busy leader counts as caught up if it reaches the leader's log end of the
-   * previous request.
+   * previous request, or of an earlier one whose records may still have been on their way.
    */
   void followerFetched(long pullingEpoch, long itsEnd, long leaderEnd, long nowMs) {
     brokerEpoch = pullingEpoch;
     end = itsEnd;
     if (itsEnd >= leaderEnd) {
       caughtUpMs = nowMs;
-    } else if (itsEnd >= leaderEndAtLastFetch) {
-      caughtUpMs = Math.max(caughtUpMs, lastPullMs);
+    } else if (itsEnd >= goal) {
+      caughtUpMs = Math.max(caughtUpMs, goalMs);
+    }
+    if (itsEnd >= goal || leaderEnd <= goal || nowMs - goalMs >= GOAL_MS_MAX) {
+      goal = leaderEnd;
+      goalMs = nowMs;
     }
     lastPullMs = nowMs;
-    leaderEndAtLastFetch = leaderEnd;
     linked = true;
   }
 
@@ -98,7 +108,8 @@ final class FollowerProgress {
     if (end >= leaderEndBefore) {
       caughtUpMs = nowMs;
       lastPullMs = nowMs;
-      leaderEndAtLastFetch = leaderEndBefore;
+      goal = leaderEndBefore;
+      goalMs = nowMs;
     }
   }
 

@@ -17,6 +17,7 @@ import dev.ritsem.broker.log.read.PurgeMark;
 import dev.ritsem.broker.metadata.topic.LogReport;
 import dev.ritsem.broker.replication.fetch.FollowedPartition;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
+import dev.ritsem.broker.replication.fetch.FollowerFetchRequest.Purpose;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.broker.replication.role.FollowerTruncation.Repair;
 import dev.ritsem.wire.record.RecordBatch;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A fetch request confirms that the follower has all records before the fetch offset. So the
  * follower sends none while a required flush or a truncation is pending, and has at most one
- * request in flight.
+ * request in flight. If the leader turns that into a stream, the follower confirms records as they
+ * become safe. It leaves the stream as soon as it cannot append a response to the end of its log.
  *
  * <p>It never truncates below its high watermark, because it may have the last copy of those
  * records, unless the election was unclean or an operator has accepted the loss. Even then it sets
@@ -65,8 +67,14 @@ public final class FollowerRole implements ReplicaRole {
   /** Whether the leader is connected. */
   private boolean connected;
 
-  /** Whether a request is in flight. */
-  private boolean fetching;
+  /** The request in flight; null if there is none. */
+  private @Nullable FollowerFetchRequest fetch;
+
+  /** Whether records have arrived for {@link #fetch}, and the leader sends more. */
+  private boolean streaming;
+
+  /** The offset of {@link #fetch}, or of its last confirmation. */
+  private long confirmedOffset;
 
   /** Whether the next request is delayed, because the last one brought no usable response. */
   private boolean pausing;
@@ -163,7 +171,7 @@ public final class FollowerRole implements ReplicaRole {
   /** The connection to the leader was opened, or was lost with the request in flight. */
   public void connectionChanged(boolean nowConnected) {
     connected = nowConnected;
-    fetching = false;
+    endFetch();
     pausing = false;
     fetchNext();
   }
@@ -172,48 +180,81 @@ public final class FollowerRole implements ReplicaRole {
     if (awaitsFlush || log.flushDue()) {
       owner.flushSoon();
     }
-    long logStartOffset = log.integrity().durableLogStartOffset();
-    if (!connected
-        || fetching
-        || pausing
-        || truncating
-        || awaitsFlush
-        || logStartOffset < awaitedLogStart) {
-      return;
+    if (streaming) {
+      confirm();
+    } else if (mayFetch()) {
+      LogView view = log.view();
+      confirmedOffset = Math.max(view.logEndOffset(), fetchOffsetMin);
+      reportedHighWatermark = view.highWatermark();
+      fetch = request(refetches ? Purpose.REFETCH : Purpose.REPLICATE, view, view.latestEpoch());
+      refetches = false;
+      link.fetch(fetch);
     }
-    fetching = true;
+  }
+
+  private boolean mayFetch() {
+    return connected
+        && fetch == null
+        && !pausing
+        && !truncating
+        && !awaitsFlush
+        && log.integrity().durableLogStartOffset() >= awaitedLogStart;
+  }
+
+  private void confirm() {
     LogView view = log.view();
-    long fetchOffset = Math.max(view.logEndOffset(), fetchOffsetMin);
-    reportedHighWatermark = view.highWatermark();
-    link.fetch(
-        new FollowerFetchRequest(
-            log.id().topicId(),
-            log.id().partition(),
-            leaderEpoch.value(),
-            fetchOffset,
-            view.latestEpoch(),
-            view.highWatermark(),
-            bytesMax,
-            logStartOffset,
-            refetches
-                ? FollowerFetchRequest.Purpose.REFETCH
-                : FollowerFetchRequest.Purpose.REPLICATE,
-            view.purgeMark().from(fetchOffset),
-            /* digest= */ null));
-    refetches = false;
+    long safeEnd = awaitsFlush ? log.recoveryPoint() : view.logEndOffset();
+    if (safeEnd > confirmedOffset) {
+      confirmedOffset = safeEnd;
+      link.fetch(request(Purpose.CONFIRM, view, view.epochAt(safeEnd - 1)));
+    }
+  }
+
+  private FollowerFetchRequest request(Purpose purpose, LogView view, int lastEpoch) {
+    return new FollowerFetchRequest(
+        log.id().topicId(),
+        log.id().partition(),
+        leaderEpoch.value(),
+        confirmedOffset,
+        lastEpoch,
+        view.highWatermark(),
+        bytesMax,
+        log.integrity().durableLogStartOffset(),
+        purpose,
+        view.purgeMark().from(confirmedOffset),
+        /* digest= */ null);
+  }
+
+  private void endFetch() {
+    fetch = null;
+    streaming = false;
+  }
+
+  /** Whether the request is still in flight. Responses to any other must be dropped. */
+  @SuppressWarnings("ReferenceEquality") // A request that is repeated begins another stream.
+  public boolean awaits(FollowerFetchRequest request) {
+    return request == fetch;
   }
 
   /** The leader's response; its records are the caller's to release, after this. */
   public void responded(FollowerFetchResponse response) {
+    boolean isInStream = streaming;
     if (response.endsFetch()) {
-      fetching = false;
+      endFetch();
+    } else if (response.payload().sizeInBytes() > 0) {
+      streaming = true;
     }
     if (response instanceof FollowerFetchResponse.Refused) {
       // Mostly the two know different leader epochs for a moment, or the leader is starting.
       pause();
       return;
     }
-    if (response.leaderEpoch() == leaderEpoch.value() && !truncating) {
+    if (response.leaderEpoch() != leaderEpoch.value()
+        || truncating
+        || response instanceof FollowerFetchResponse.StreamEnded
+        || (isInStream && !continuesLog(response))) {
+      endFetch();
+    } else {
       try {
         apply(response);
       } catch (RuntimeException | Error fault) {
@@ -228,6 +269,7 @@ public final class FollowerRole implements ReplicaRole {
           refetches = true;
           pause();
         } else {
+          endFetch();
           owner.fail("the leader's response cannot be applied to the log", fault);
         }
         return;
@@ -237,11 +279,33 @@ public final class FollowerRole implements ReplicaRole {
     fetchNext();
   }
 
+  /** The leader has not seen where this log ends, so a gap may be records that are missing. */
+  private boolean continuesLog(FollowerFetchResponse response) {
+    if (!(response instanceof FollowerFetchResponse.Records records)) {
+      return false;
+    }
+    if (records.isEmpty()) {
+      return true;
+    }
+    ByteBuffer batches = batchesOf(records);
+    return RecordBatch.fits(batches, batches.position())
+        && RecordBatch.at(batches, batches.position()).baseOffset() == log.view().logEndOffset();
+  }
+
+  private static ByteBuffer batchesOf(FollowerFetchResponse.Records response) {
+    try {
+      return response.records().toByteBuffer();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the records of a fetch response cannot be read", e);
+    }
+  }
+
   private void pause() {
     pause(BACKOFF);
   }
 
   private void pause(Backoff backoff) {
+    endFetch();
     pausing = true;
     owner.wakeAfter(backoff.pauseMs(++failures));
   }
@@ -276,7 +340,7 @@ public final class FollowerRole implements ReplicaRole {
   }
 
   private boolean lacksMemory(FollowerFetchResponse.Records response) {
-    return response.records().sizeInBytes() > 0 && !owner.hasMemoryFor(response);
+    return !response.isEmpty() && !owner.hasMemoryFor(response);
   }
 
   private boolean hasRoomFor(FollowerFetchResponse.Records response) {
@@ -291,24 +355,18 @@ public final class FollowerRole implements ReplicaRole {
         log.id().topicPartition(),
         baseOffset);
     log.integrity().doubtEnd();
-    // The leader may hold the request, whose offset is about to be wrong.
-    fetching = false;
     truncate(() -> log.setAsideFrom(baseOffset));
   }
 
   private void append(FollowerFetchResponse.Records response) {
-    if (response.records().sizeInBytes() > 0) {
-      try {
-        ByteBuffer batches = response.records().toByteBuffer();
-        if (beginWithWholeBatch(batches, response.logStartOffset())) {
-          return;
-        }
-        requireEpochsUpTo(leaderEpoch, batches);
-        markCopies(batches, response.highWatermark());
-        log.appendAsFollower(batches);
-      } catch (IOException e) {
-        throw new UncheckedIOException("the records of a fetch response cannot be read", e);
+    if (!response.isEmpty()) {
+      ByteBuffer batches = batchesOf(response);
+      if (beginWithWholeBatch(batches, response.logStartOffset())) {
+        return;
       }
+      requireEpochsUpTo(leaderEpoch, batches);
+      markCopies(batches, response.highWatermark());
+      log.appendAsFollower(batches);
     }
     followOffsets(response.highWatermark(), response.logStartOffset(), response.logEndOffset());
   }
@@ -557,6 +615,8 @@ public final class FollowerRole implements ReplicaRole {
   }
 
   private void truncate(Runnable truncation) {
+    // The leader may hold the request, whose offset is about to be wrong.
+    endFetch();
     truncating = true;
     fetchOffsetMin = 0;
     awaitedLogStart = 0;

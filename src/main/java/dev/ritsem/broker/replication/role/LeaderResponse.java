@@ -2,10 +2,10 @@ package dev.ritsem.broker.replication.role;
 
 import dev.ritsem.base.OffsetAndEpoch;
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.broker.log.read.LogRead;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
-import dev.ritsem.wire.record.RecordsSlice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +45,41 @@ public final class LeaderResponse {
           view.highWatermark(),
           view.logStartOffset());
     }
-    RecordsSlice found =
+    return records(request, view, request.fetchOffset(), maxBytes);
+  }
+
+  /**
+   * The next response of a stream. Only recent records are streamed, because they are in memory and
+   * have no gaps.
+   *
+   * @param offset an offset of the next batch
+   * @see #to
+   */
+  public static FollowerFetchResponse inStream(
+      FollowerFetchRequest request, LogView view, long offset, int maxBytes) {
+    if (to(request, view, 0) instanceof FollowerFetchResponse.Records && isStreamed(view, offset)) {
+      FollowerFetchResponse.Records records = records(request, view, offset, maxBytes);
+      if (!records.isEmpty() || maxBytes == 0 || offset == view.logEndOffset()) {
+        return records;
+      }
+    }
+    return new FollowerFetchResponse.StreamEnded(
+        request.topicId(), request.partition(), request.leaderEpoch());
+  }
+
+  private static boolean isStreamed(LogView view, long offset) {
+    return offset == view.logEndOffset()
+        || (offset >= view.logStartOffset()
+            && offset < view.logEndOffset()
+            && view.isRecent(offset));
+  }
+
+  private static FollowerFetchResponse.Records records(
+      FollowerFetchRequest request, LogView view, long offset, int maxBytes) {
+    LogRead read =
         maxBytes <= 0
-            ? RecordsSlice.EMPTY
-            : view.read(request.fetchOffset(), maxBytes, true, view.logEndOffset()).records();
+            ? LogRead.empty(offset)
+            : view.read(offset, maxBytes, /* atLeastOneBatch= */ true, view.logEndOffset());
     return new FollowerFetchResponse.Records(
         request.topicId(),
         request.partition(),
@@ -56,7 +87,10 @@ public final class LeaderResponse {
         view.highWatermark(),
         view.logStartOffset(),
         view.logEndOffset(),
-        found);
+        read.records(),
+        !read.isEmpty() && isStreamed(view, read.upToOffset())
+            ? read.upToOffset()
+            : FollowerFetchRequest.NO_OFFSET);
   }
 
   /** Null if the follower can continue at its fetch offset. */

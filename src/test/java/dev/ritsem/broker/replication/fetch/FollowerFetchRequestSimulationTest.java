@@ -22,6 +22,7 @@ class FollowerFetchRequestSimulationTest {
           run.storm(20_000);
           run.calm();
           assertThat(run.recordFrames()).isPositive();
+          assertThat(run.framesAhead).isPositive();
           run.expectSilence();
           run.expectNothingLeftBehind();
         });

@@ -89,7 +89,8 @@ class FollowerFetchSessionTest {
       } else if (answer instanceof FollowerFetchResponse.Refused refused) {
         answers.add(fetchId + ": " + refused.error());
       } else {
-        answers.add(fetchId + ": diverging");
+        boolean hasEnded = answer instanceof FollowerFetchResponse.StreamEnded;
+        answers.add(fetchId + (hasEnded ? ": stream ended" : ": diverging"));
       }
     }
 
@@ -731,6 +732,115 @@ class FollowerFetchSessionTest {
     ModelPartition partition = new ModelPartition(number);
     partitions.put(partition.topicId, partition);
     return partition;
+  }
+
+  @Test
+  void aStreamSendsEachAppendWithoutWaitingForTheFollower() {
+    ModelPartition partition = streaming();
+
+    append(partition, 2);
+    append(partition, 3);
+
+    assertThat(out.sizes).containsExactly(8, 16, 24);
+    assertThat(partition.followerEnd).as("only the follower confirms").isZero();
+    confirm(partition, lastFetchId, 3);
+    assertThat(partition.followerEnd).isEqualTo(3);
+    assertThat(out.sizes).as("nothing is sent twice").hasSize(3);
+  }
+
+  @Test
+  void aStreamSendsNoMoreBytesThanTheFollowerHasAskedFor() {
+    ModelPartition partition = streaming();
+
+    append(partition, MAX_BYTES / ModelPartition.WORD + 9);
+    assertThat(out.sizes).containsExactly(8, MAX_BYTES - 8);
+    assertThat(partition.waiters()).isZero();
+
+    confirm(partition, lastFetchId, 1);
+    assertThat(out.sizes).containsExactly(8, MAX_BYTES - 8, 8);
+  }
+
+  @Test
+  void aFollowerThatStopsConfirmingGetsALimitedNumberOfResponses() {
+    ModelPartition partition = streaming();
+
+    for (int i = 0; i < 2 * SendWindow.RESPONSES_MAX; i++) {
+      append(partition, 1);
+    }
+    partition.followerEnd = 1;
+    partition.advanceLogStart(1);
+    settle();
+    assertThat(out.answers).hasSize(SendWindow.RESPONSES_MAX);
+
+    confirm(partition, lastFetchId, 1);
+    assertThat(out.sizes).endsWith(8, 8 * (SendWindow.RESPONSES_MAX + 1));
+  }
+
+  @Test
+  void aNewFetchRestartsTheStreamAndOldConfirmationsCountNoMore() {
+    ModelPartition partition = streaming();
+    append(partition, 2);
+
+    fetch(partition, 0, 0);
+    confirm(partition, lastFetchId - 1, 3);
+
+    assertThat(out.sizes).containsExactly(8, 16, 24);
+    assertThat(partition.followerEnd).isZero();
+  }
+
+  @Test
+  void aStreamEndsWhenTheFollowerFallsBehindAndItsConfirmationsKeepNothing() {
+    ModelPartition partition = streaming();
+
+    append(partition, partition.recentWords + 1);
+    confirm(partition, lastFetchId, 1);
+
+    assertThat(out.answers).hasSize(2).endsWith("1: stream ended");
+    assertThat(partition.waiters()).isZero();
+  }
+
+  @Test
+  void aConfirmationWithoutAFetchKeepsNothing() {
+    ModelPartition partition = partition(1);
+    partition.append(1);
+
+    confirm(partition, 0, 1);
+
+    assertThat(out.answers).isEmpty();
+    assertThat(partition.answers).isZero();
+    assertThat(freePlaces).isEqualTo(PLACES);
+  }
+
+  /** A partition that has sent one word in a stream. */
+  private ModelPartition streaming() {
+    ModelPartition partition = partition(1);
+    partition.recentWords = MAX_BYTES;
+    partition.append(1);
+    fetch(partition, 0, 0);
+    return partition;
+  }
+
+  private void append(ModelPartition partition, int words) {
+    partition.append(words);
+    loop.runDue();
+  }
+
+  private void confirm(ModelPartition partition, long fetchId, long offset) {
+    session.onFrame(
+        PeerBytes.fetch(
+            fetchId,
+            new FollowerFetchRequest(
+                partition.topicId,
+                0,
+                5,
+                offset,
+                5,
+                0,
+                MAX_BYTES,
+                0,
+                FollowerFetchRequest.Purpose.CONFIRM)));
+    session.onReadComplete();
+    loop.runDue();
   }
 
   private ModelPartition withLargeBatch(long number) {

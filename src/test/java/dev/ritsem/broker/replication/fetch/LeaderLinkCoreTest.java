@@ -100,7 +100,8 @@ class LeaderLinkCoreTest {
     final List<Runnable> releases = new ArrayList<>();
 
     @Override
-    public void answered(FollowerFetchResponse answer, Runnable release) {
+    public void answered(
+        FollowerFetchRequest fetch, FollowerFetchResponse answer, Runnable release) {
       heard.add(answer.getClass().getSimpleName());
       releases.add(release);
     }
@@ -192,6 +193,23 @@ class LeaderLinkCoreTest {
     receive(1, records(5));
     assertThat(follower.heard).containsExactly("up", "Records", "Records", "Records");
     assertThat(frameReleases).hasValue(2);
+  }
+
+  @Test
+  void aConfirmationRepeatsTheIdOfItsFetchUntilThatHasEnded() {
+    FollowedPartition following = connected();
+    FollowerFetchRequest confirmation =
+        new FollowerFetchRequest(
+            TOPIC, 0, 5, 12, 5, 0, 1000, 0, FollowerFetchRequest.Purpose.CONFIRM);
+    following.fetch(fetch(10));
+    following.fetch(confirmation);
+    assertThat(wire.news()).containsExactly("fetch 1 from 10", "fetch 1 from 12");
+
+    receive(1, new FollowerFetchResponse.StreamEnded(TOPIC, 0, 5));
+    following.fetch(confirmation);
+
+    assertThat(follower.heard).containsExactly("up", "StreamEnded");
+    assertThat(wire.news()).isEmpty();
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.broker.replication.fetch.FollowerFetchRequest.Purpose;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,12 @@ final class ModelFollower implements FollowerFetchListener {
   private long highWatermark;
   private long logStart;
   private boolean fetching;
+
+  /** Whether the leader sends records without waiting for the next request. */
+  private boolean streaming;
+
+  private long confirmedEnd;
+  private int maxBytes;
   private boolean linked;
 
   ModelFollower(SimulatedReplication world, ModelPartition leader) {
@@ -33,15 +40,17 @@ final class ModelFollower implements FollowerFetchListener {
     leaderEpoch = leader.leaderEpoch;
     linked = false;
     fetching = false;
+    streaming = false;
     following = world.link().follow(leader.topicId, 0, listenerOf(life));
   }
 
   private FollowerFetchListener listenerOf(int thisLife) {
     return new FollowerFetchListener() {
       @Override
-      public void answered(FollowerFetchResponse answer, Runnable release) {
+      public void answered(
+          FollowerFetchRequest fetch, FollowerFetchResponse answer, Runnable release) {
         assertThat(thisLife).isEqualTo(life);
-        ModelFollower.this.answered(answer, release);
+        ModelFollower.this.answered(fetch, answer, release);
       }
 
       @Override
@@ -69,11 +78,16 @@ final class ModelFollower implements FollowerFetchListener {
   }
 
   @Override
-  public void answered(FollowerFetchResponse answer, Runnable release) {
+  public void answered(FollowerFetchRequest fetch, FollowerFetchResponse answer, Runnable release) {
     assertThat(fetching).as("an answer without a fetch").isTrue();
     fetching = !answer.endsFetch();
+    streaming = fetching && (streaming || answer.payload().sizeInBytes() > 0);
     if (answer instanceof FollowerFetchResponse.Records records) {
+      world.framesAhead += !records.isEmpty() && logEnd > confirmedEnd ? 1 : 0;
       append(records);
+      assertThat((logEnd - confirmedEnd) * ModelPartition.WORD)
+          .as("unconfirmed bytes")
+          .isLessThan(fetch.maxBytes() + ModelPartition.WORD);
       int bytes = records.records().sizeInBytes();
       if (bytes > 0) {
         world.handedOut(bytes);
@@ -87,6 +101,9 @@ final class ModelFollower implements FollowerFetchListener {
       } else {
         release.run();
       }
+    } else if (answer instanceof FollowerFetchResponse.StreamEnded) {
+      release.run();
+      fetchLater();
     } else {
       release.run();
       assertThat(answer)
@@ -120,7 +137,7 @@ final class ModelFollower implements FollowerFetchListener {
     world.loop.after(
         world.random.nextInt(3) == 0 ? world.random.nextInt(30) : 0,
         () -> {
-          if (thisLife == life && linked && !fetching) {
+          if (thisLife == life && linked && (!fetching || (streaming && logEnd > confirmedEnd))) {
             fetch();
           }
         });
@@ -128,6 +145,8 @@ final class ModelFollower implements FollowerFetchListener {
 
   private void fetch() {
     fetching = true;
+    confirmedEnd = logEnd;
+    maxBytes = streaming ? maxBytes : 1 + world.random.nextInt(8_000);
     if (following != null) {
       following.fetch(
           new FollowerFetchRequest(
@@ -137,7 +156,9 @@ final class ModelFollower implements FollowerFetchListener {
               logEnd,
               logEnd == 0 ? -1 : leaderEpoch,
               highWatermark,
-              1 + world.random.nextInt(8_000)));
+              maxBytes,
+              FollowerFetchRequest.UNREPORTED,
+              streaming ? Purpose.CONFIRM : Purpose.REPLICATE));
     }
   }
 
@@ -153,6 +174,7 @@ final class ModelFollower implements FollowerFetchListener {
     assertThat(linked).isTrue();
     linked = false;
     fetching = false;
+    streaming = false;
   }
 
   long logEnd() {

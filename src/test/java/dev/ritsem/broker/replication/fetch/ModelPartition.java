@@ -34,6 +34,9 @@ final class ModelPartition implements FollowerFetchTarget {
   /** The words of a batch, which is never divided. */
   int batchWords = 1;
 
+  /** How many words before the log end are streamed; -1 for no streams. */
+  int recentWords = -1;
+
   private final Set<Waiting> waiting = new LinkedHashSet<>();
 
   ModelPartition(long number) {
@@ -80,6 +83,22 @@ final class ModelPartition implements FollowerFetchTarget {
   @Override
   public FollowerFetchResponse answer(
       FollowerId follower, FollowerFetchRequest fetch, int maxBytes) {
+    return read(fetch, fetch.fetchOffset(), maxBytes);
+  }
+
+  @Override
+  public FollowerFetchResponse continueStream(
+      FollowerId follower, FollowerFetchRequest fetch, long offset, int maxBytes) {
+    return isRecent(offset)
+        ? read(fetch, offset, maxBytes)
+        : new FollowerFetchResponse.StreamEnded(topicId, 0, leaderEpoch);
+  }
+
+  private boolean isRecent(long offset) {
+    return logEnd - offset <= recentWords;
+  }
+
+  private FollowerFetchResponse read(FollowerFetchRequest fetch, long offset, int maxBytes) {
     answers++;
     if (fetch.leaderEpoch() != leaderEpoch) {
       return new FollowerFetchResponse.Refused(
@@ -94,9 +113,9 @@ final class ModelPartition implements FollowerFetchTarget {
       return new FollowerFetchResponse.Diverging(topicId, 0, leaderEpoch, -1, logEnd);
     }
     followerEnd = Math.max(followerEnd, fetch.fetchOffset());
-    long words = Math.min(maxBytes / WORD, logEnd - fetch.fetchOffset());
+    long words = Math.min(maxBytes / WORD, logEnd - offset);
     if (words < batchWords && maxBytes > 0) {
-      words = Math.min(batchWords, logEnd - fetch.fetchOffset());
+      words = Math.min(batchWords, logEnd - offset);
     }
     look();
     return new FollowerFetchResponse.Records(
@@ -106,7 +125,8 @@ final class ModelPartition implements FollowerFetchTarget {
         highWatermark(),
         logStart,
         highWatermark(),
-        words == 0 ? RecordsSlice.EMPTY : new Words(fetch.fetchOffset(), (int) words));
+        words == 0 ? RecordsSlice.EMPTY : new Words(offset, (int) words),
+        words > 0 && isRecent(offset + words) ? offset + words : FollowerFetchRequest.NO_OFFSET);
   }
 
   @Override

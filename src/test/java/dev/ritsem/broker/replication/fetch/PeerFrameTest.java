@@ -56,15 +56,24 @@ class PeerFrameTest {
             hex(
                 to ->
                     PeerFrame.writeAnswer(
-                        to, 9, new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, 7, slice(2)))))
+                        to,
+                        9,
+                        new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, 7, slice(2), 8))))
         .isEqualTo(
-            "00000027"
+            "0000002f"
                 + "10"
                 + "0000000000000009"
                 + "00000004"
                 + "0000000000000005"
                 + "0000000000000006"
-                + "0000000000000007");
+                + "0000000000000007"
+                + "0000000000000008");
+    assertThat(
+            hex(
+                to ->
+                    PeerFrame.writeAnswer(
+                        to, 9, new FollowerFetchResponse.StreamEnded(TOPIC, 3, 4))))
+        .isEqualTo("0000000d" + "19" + "0000000000000009" + "00000004");
     assertThat(
             hex(
                 to ->

@@ -23,9 +23,9 @@ class PeerHandshakeTest {
     assertThat(request)
         .isEqualTo(
             new PeerHandshake.Request(
-                0, "the-cluster", LEADER, FOLLOWER, UID, (short) 3, (short) 4, (short) 4));
+                0, "the-cluster", LEADER, FOLLOWER, UID, (short) 3, (short) 5, (short) 5));
     assertThat(PeerHandshake.answer(request, "the-cluster", LEADER, IS_NODE))
-        .isEqualTo(new PeerHandshake.Response(0, ErrorCode.NONE, (short) 4));
+        .isEqualTo(new PeerHandshake.Response(0, ErrorCode.NONE, (short) 5));
   }
 
   @Test

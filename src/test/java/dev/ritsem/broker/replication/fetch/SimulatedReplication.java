@@ -33,6 +33,9 @@ final class SimulatedReplication {
   private long handedOutBytes;
   private long recordFrames;
 
+  /** Responses with records that came while earlier ones were unconfirmed. */
+  long framesAhead;
+
   SimulatedReplication(Random random) {
     this(
         random,
@@ -61,6 +64,7 @@ final class SimulatedReplication {
     for (int i = 0; i < count; i++) {
       ModelPartition partition = new ModelPartition(i + 1);
       partition.topic = Integer.toBinaryString(i / 2);
+      partition.recentWords = random.nextInt(4_000);
       partitions.add(partition);
       followers.add(new ModelFollower(this, partition));
     }

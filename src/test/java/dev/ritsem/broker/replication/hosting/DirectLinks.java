@@ -12,6 +12,7 @@ import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.replication.fetch.FollowerId;
 import dev.ritsem.broker.replication.fetch.LeaderLink;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
+import dev.ritsem.broker.replication.role.FollowerLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A follower's links that reach into the leaders' replicas in the same JVM: the rules of the fetch
- * protocol without bytes and sockets. All on one thread, as on a link's event loop.
+ * protocol without streams, bytes and sockets. All on one thread, as on a link's event loop.
  */
 final class DirectLinks implements PeerLinks, AutoCloseable {
   private final FollowerId self;
@@ -141,10 +142,11 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
       }
       if (partition == null) {
         fetch = null;
-        refuse();
+        refuse(served);
         return;
       }
-      FollowerFetchResponse answer = partition.answer(self, served, served.maxBytes());
+      FollowerFetchResponse answer =
+          FollowerLink.withoutStream(partition.answer(self, served, served.maxBytes()));
       Runnable again = () -> thread.execute(() -> serve(served));
       if (answer instanceof FollowerFetchResponse.Refused
           && partition.awaitLeadership(served, again) != null) {
@@ -156,7 +158,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
             answer instanceof FollowerFetchResponse.Records records
                 ? records.records()::release
                 : () -> {};
-        listener.answered(answer, release);
+        listener.answered(served, answer, release);
         return;
       }
       FollowerFetchResponse.Records progress = (FollowerFetchResponse.Records) answer;
@@ -164,14 +166,15 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
           || progress.logStartOffset() != toldLogStartOffset) {
         toldLogStartOffset = progress.logStartOffset();
         toldHighWatermark = progress.highWatermark();
-        listener.answered(progress, () -> {});
+        listener.answered(served, progress, () -> {});
       }
       partition.awaitAppend(served, again);
       partition.awaitProgress(progress.highWatermark(), progress.logStartOffset(), again);
     }
 
-    private void refuse() {
+    private void refuse(FollowerFetchRequest served) {
       listener.answered(
+          served,
           new FollowerFetchResponse.Refused(topicId, number, -1, ErrorCode.UNKNOWN_TOPIC_ID),
           () -> {});
     }

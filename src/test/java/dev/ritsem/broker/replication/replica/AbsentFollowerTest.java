@@ -13,11 +13,11 @@ import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.broker.metadata.topic.PartitionRecovery;
 import dev.ritsem.broker.replication.BrokerTopicMetrics;
+import dev.ritsem.broker.replication.fetch.FollowedPartition;
 import dev.ritsem.broker.replication.fetch.FollowerFetchListener;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.broker.replication.fetch.FollowerId;
-import dev.ritsem.broker.replication.fetch.PeerLinks;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.Batches;
 import dev.ritsem.broker.replication.role.Leaders;
@@ -41,6 +41,7 @@ class AbsentFollowerTest extends LogOwnerFixture {
   private final MemoryBudget memory = new MemoryBudget(200_000);
   private final MemoryBudget.Charge elsewhere = memory.charge("mallory", MemoryUse.PRODUCERS);
   private final AtomicReference<FollowerFetchListener> listener = new AtomicReference<>();
+  private final AtomicReference<FollowerFetchRequest> lastFetch = new AtomicReference<>();
   private final Log leaders =
       Log.open(
           new SimulatedDisk(), Path.of("/l"), ID, LogConfig.defaults(), clock, OpenState.UNKNOWN);
@@ -291,7 +292,15 @@ class AbsentFollowerTest extends LogOwnerFixture {
         leader ->
             (topicId, number, follower) -> {
               listener.set(follower);
-              return PeerLinks.NONE.link(leader).follow(topicId, number, follower);
+              return new FollowedPartition() {
+                @Override
+                public void fetch(FollowerFetchRequest fetch) {
+                  lastFetch.set(fetch);
+                }
+
+                @Override
+                public void cancel() {}
+              };
             };
     ReplicaHandle partition = leadingAlone();
     owner(partition).tell(new LogOwnerCommand.Follow(EPOCH.next(), OTHER, PartitionRecovery.NONE));
@@ -308,19 +317,31 @@ class AbsentFollowerTest extends LogOwnerFixture {
   /** Sends the follower what it lacks before an offset. */
   private boolean takes(ReplicaHandle partition, long endOffset, long highWatermark) {
     Log log = Objects.requireNonNull(partition.status().log());
-    AtomicBoolean isReleased = new AtomicBoolean();
-    Objects.requireNonNull(listener.get())
-        .answered(
-            new FollowerFetchResponse.Records(
-                ID.topicId(),
-                0,
-                EPOCH.next().value(),
-                highWatermark,
-                0,
-                leaders.view().logEndOffset(),
-                leaders.view().read(log.view().logEndOffset(), 1 << 20, true, endOffset).records()),
-            () -> isReleased.set(true));
-    Patience.await("the response is processed", isReleased::get);
+    respond(
+        nextFetch(),
+        new FollowerFetchResponse.Records(
+            ID.topicId(),
+            0,
+            EPOCH.next().value(),
+            highWatermark,
+            0,
+            leaders.view().logEndOffset(),
+            leaders.view().read(log.view().logEndOffset(), 1 << 20, true, endOffset).records()));
     return log.view().logEndOffset() == endOffset;
+  }
+
+  /** A new connection ends any pause. The response to another request only shows that it has. */
+  private FollowerFetchRequest nextFetch() {
+    Objects.requireNonNull(listener.get()).linkUp();
+    respond(
+        FollowerFetchRequest.forRepair(ID, 0, 1),
+        new FollowerFetchResponse.StreamEnded(ID.topicId(), 0, 0));
+    return Objects.requireNonNull(lastFetch.get());
+  }
+
+  private void respond(FollowerFetchRequest fetch, FollowerFetchResponse response) {
+    AtomicBoolean isReleased = new AtomicBoolean();
+    Objects.requireNonNull(listener.get()).answered(fetch, response, () -> isReleased.set(true));
+    Patience.await("the response is processed", isReleased::get);
   }
 }

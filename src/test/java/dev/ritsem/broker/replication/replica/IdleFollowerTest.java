@@ -6,6 +6,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.broker.log.ClosedLog;
+import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.broker.replication.fetch.PeerLinks;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ class IdleFollowerTest {
 
   private void reject() {
     follower.answered(
+        new FollowerFetchRequest(LogOwnerFixture.ID.topicId(), 0, 1, 0, -1, 0, 1),
         new FollowerFetchResponse.Refused(
             LogOwnerFixture.ID.topicId(), 0, 1, ErrorCode.NOT_LEADER_OR_FOLLOWER),
         () -> {});

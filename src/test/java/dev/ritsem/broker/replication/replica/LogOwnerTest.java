@@ -489,10 +489,12 @@ class LogOwnerTest extends LogOwnerFixture {
 
   /** Returns when the truncation waits for the disk. */
   private void truncateToNothing(ReplicaHandle partition, LinkedBlockingQueue<Runnable> disk) {
-    Objects.requireNonNull(fromLeader.peek())
-        .answered(
-            new FollowerFetchResponse.Diverging(ID.topicId(), 0, EPOCH.next().value(), -1, 0),
-            () -> {});
+    FollowerFetchListener follower = Objects.requireNonNull(fromLeader.peek());
+    follower.linkUp();
+    follower.answered(
+        toLeader.await(),
+        new FollowerFetchResponse.Diverging(ID.topicId(), 0, EPOCH.next().value(), -1, 0),
+        () -> {});
     Patience.await("a truncation waits for the disk", () -> !disk.isEmpty());
     assertThat(Objects.requireNonNull(partition.log()).view().logEndOffset())
         .as("the event loop does not truncate")

@@ -289,7 +289,7 @@ class FollowerResponsesTest {
     log.deleteRecordsBefore(1);
     FollowerFetchRequest request = new FollowerFetchRequest(ID.topicId(), 0, EPOCH, 1, 1, 0, 100);
 
-    assertThat(LeaderResponse.to(request, log.view(), 0))
+    assertThat(FollowerLink.responseTo(request, log.view(), 0))
         .as("without a byte to spare")
         .isEqualTo(
             new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 2, 1, 2, RecordsSlice.EMPTY));

@@ -149,10 +149,10 @@ class FollowerRoleTest {
     fetchOnce(follower, following, link, leader);
     FollowerFetchRequest waiting = Objects.requireNonNull(link.take());
     leader.advanceHighWatermark(1);
-    following.responded(LeaderResponse.to(waiting, leader.view(), MUCH));
+    following.responded(FollowerLink.responseTo(waiting, leader.view(), MUCH));
     leader.deleteRecordsBefore(1);
 
-    following.responded(LeaderResponse.to(waiting, leader.view(), MUCH));
+    following.responded(FollowerLink.responseTo(waiting, leader.view(), MUCH));
 
     assertThat(follower.integrity().diverged()).isNull();
     fetchOnce(follower, following, link, leader);
@@ -205,7 +205,7 @@ class FollowerRoleTest {
     assertThat(follower.view().logEndOffset()).as("where the batch begins").isZero();
     FollowerFetchRequest again = Objects.requireNonNull(link.take());
     assertThat(again.fetchOffset()).as("before it the leader has nothing").isEqualTo(2);
-    following.responded(LeaderResponse.to(again, leader.view(), MUCH));
+    following.responded(FollowerLink.responseTo(again, leader.view(), MUCH));
     assertThat(follower.view().logStartOffset()).isEqualTo(2);
     assertThat(follower.view().highWatermark()).isEqualTo(4);
     assertThat(content(follower)).isEqualTo(content(leader)).hasSize(2);
@@ -242,7 +242,7 @@ class FollowerRoleTest {
     lead(2, "a");
     FollowerFetchRequest fetch = Objects.requireNonNull(link.take());
     FollowerFetchResponse.Records answer =
-        (FollowerFetchResponse.Records) LeaderResponse.to(fetch, leader.view(), MUCH);
+        (FollowerFetchResponse.Records) FollowerLink.responseTo(fetch, leader.view(), MUCH);
     FollowerFetchResponse.Records older =
         new FollowerFetchResponse.Records(ID.topicId(), 0, 2, 1, 0, 1, answer.records());
     following.responded(older);
@@ -254,7 +254,7 @@ class FollowerRoleTest {
     lead(3, "a");
     FollowerFetchRequest fetch = Objects.requireNonNull(link.take());
     FollowerFetchResponse.Records answer =
-        (FollowerFetchResponse.Records) LeaderResponse.to(fetch, leader.view(), MUCH);
+        (FollowerFetchResponse.Records) FollowerLink.responseTo(fetch, leader.view(), MUCH);
     ByteBuffer damaged = answer.records().toByteBuffer();
     damaged.put(damaged.limit() - 1, (byte) (damaged.get(damaged.limit() - 1) + 1));
     following.responded(
@@ -275,7 +275,7 @@ class FollowerRoleTest {
     following.connectionChanged(true);
     lead(3, "a");
     following.responded(
-        LeaderResponse.to(Objects.requireNonNull(link.take()), leader.view(), MUCH));
+        FollowerLink.responseTo(Objects.requireNonNull(link.take()), leader.view(), MUCH));
     Runnable truncation = Objects.requireNonNull(owner.takeTruncation());
     assertThat(follower.view().logEndOffset()).as("the event loop does not do it").isOne();
     following.connectionChanged(false);
@@ -477,7 +477,8 @@ class FollowerRoleTest {
           FollowerRoleTest.follow(log, new LeaderEpoch(epoch), CONFIG, 100, owner, link);
       for (int fetches = 0; fetches < fetchesMax; fetches++) {
         FollowerFetchRequest fetch = Objects.requireNonNull(link.take());
-        FollowerFetchResponse answer = LeaderResponse.to(fetch, leads.view(), fetch.maxBytes());
+        FollowerFetchResponse answer =
+            FollowerLink.responseTo(fetch, leads.view(), fetch.maxBytes());
         following.responded(answer);
         for (Runnable step = owner.takeTruncation(); step != null; step = owner.takeTruncation()) {
           step.run();
@@ -520,7 +521,7 @@ class FollowerRoleTest {
   private static void fetchOnce(Log log, FollowerRole following, FollowerLink link, Log leads) {
     FollowerFetchRequest request = Objects.requireNonNull(link.take());
     assertThat(request.fetchOffset()).isEqualTo(log.view().logEndOffset());
-    following.responded(LeaderResponse.to(request, leads.view(), MUCH));
+    following.responded(FollowerLink.responseTo(request, leads.view(), MUCH));
   }
 
   private static FollowerFetchResponse.Records progress(long highWatermark) {

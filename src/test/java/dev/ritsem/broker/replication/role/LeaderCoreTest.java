@@ -144,6 +144,26 @@ class LeaderCoreTest {
   }
 
   @Test
+  void aDistantFollowerWithSeveralResponsesOnTheirWayStays() {
+    LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 0);
+    for (int end = 50; end < 3 * RULES.lagMaxMs(); end += 10) {
+      append(core, end, end);
+      core.followerFetched(SECOND, 7, end - 50, end);
+      assertThat(core.propose(ANY, 3, end)).isNull();
+    }
+  }
+
+  @Test
+  void aFollowerThatIsAlwaysSecondsBehindLeavesTheIsr() {
+    LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 0);
+    for (int now = 0; now <= RULES.lagMaxMs(); now += 10) {
+      append(core, now + 2_000, now);
+      core.followerFetched(SECOND, 7, now, now);
+    }
+    assertThat(core.propose(ANY, 3, RULES.lagMaxMs() + 1)).containsExactly(new IsrMember(SELF, 3));
+  }
+
+  @Test
   void aFollowerThatNeverReachesTheLogEndLeavesTheIsr() {
     LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 0);
     long now = 0;

@@ -341,7 +341,7 @@ class PurgedLogReplicationTest {
       boolean hasMore = true;
       for (int responses = 0; hasMore && responses < responsesMax; responses++) {
         FollowerFetchResponse response =
-            LeaderResponse.to(Objects.requireNonNull(link.take()), source.log.view(), 1);
+            FollowerLink.responseTo(Objects.requireNonNull(link.take()), source.log.view(), 1);
         following.responded(response);
         response.payload().release();
         Runnable truncation = owner.takeTruncation();

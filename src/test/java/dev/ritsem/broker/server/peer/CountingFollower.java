@@ -36,7 +36,7 @@ final class CountingFollower implements FollowerFetchListener {
   }
 
   @Override
-  public void answered(FollowerFetchResponse answer, Runnable release) {
+  public void answered(FollowerFetchRequest fetch, FollowerFetchResponse answer, Runnable release) {
     answers.incrementAndGet();
     if (!(answer instanceof FollowerFetchResponse.Records records)) {
       throw new AssertionError(answer);

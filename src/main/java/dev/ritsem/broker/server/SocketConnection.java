@@ -20,6 +20,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -105,6 +106,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   /** Whether another protocol has taken the connection over. */
   private boolean upgraded;
+
+  /** Whether it has turned out to be a client's, and has got that send buffer. */
+  private boolean hasSendBuffer;
 
   /** There was no slot for the user at the login. The next frame tells whether this is a node. */
   private boolean lacksSlot;
@@ -433,6 +437,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       changeProtocol(upgrade, holder.nioBuffer(start, length));
       return;
     }
+    if (!hasSendBuffer && !authentication.isPending()) {
+      sizeSendBuffer();
+    }
     if (lacksSlot) {
       lacksSlot = false;
       parts.slots().loggedIn(channel, account);
@@ -448,6 +455,17 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       connection.resumeReading();
     } else {
       turns.takeFrame(account, () -> decode(holder, start, length));
+    }
+  }
+
+  /**
+   * A fixed size cannot be undone, and would limit a distant follower to one buffer per round trip.
+   * So connections of nodes leave it to the operating system.
+   */
+  private void sizeSendBuffer() {
+    hasSendBuffer = true;
+    if (settings.sendBufferBytes() > 0 && channel.isActive()) {
+      channel.config().setOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
     }
   }
 

@@ -457,9 +457,6 @@ public final class SocketServer {
     if (settings.receiveBufferBytes() > 0) {
       bootstrap.option(ChannelOption.SO_RCVBUF, settings.receiveBufferBytes());
     }
-    if (settings.sendBufferBytes() > 0) {
-      bootstrap.childOption(ChannelOption.SO_SNDBUF, settings.sendBufferBytes());
-    }
     return bootstrap;
   }
 

@@ -21,7 +21,7 @@ import java.util.function.IntUnaryOperator;
  * What an operator can choose about sockets, connections and the memory of requests.
  *
  * @param listeners for clients and other brokers
- * @param sendBufferBytes of each socket; -1 leaves it to the system
+ * @param sendBufferBytes of each client's socket; -1 leaves it to the system
  * @param receiveBufferBytes of each socket; -1 leaves it to the system
  * @param backlog connections that wait to be accepted
  * @param requestBytesMax largest request frame
@@ -89,9 +89,9 @@ public record SocketServerSettings(
       Setting.ofInt("socket.send.buffer.bytes", 262_144)
           .atLeast(-1)
           .documentation(
-              "SO_SNDBUF of each connection. A larger buffer helps on high-latency networks; a"
+              "SO_SNDBUF of each client connection. A larger buffer helps on high-latency networks; a"
                   + " smaller buffer uses the CPU cache better. -1: chosen by the operating"
-                  + " system.")
+                  + " system, as it always is for replication.")
           .build();
 
   static final Setting<Integer> RECEIVE_BUFFER_BYTES =

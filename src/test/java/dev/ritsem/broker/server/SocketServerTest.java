@@ -16,6 +16,7 @@ import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.transport.ConnectionUpgrade;
 import dev.ritsem.wire.transport.FrameConnection;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelOption;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,8 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SocketServerTest {
   private static final int METADATA_VERSION = 12;
@@ -194,10 +197,35 @@ class SocketServerTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyClientsGetAFixedSendBuffer(boolean isClient) throws Exception {
+    HeldHandler<MetadataRequestData> handler =
+        HeldHandler.answering(
+            ApiKeys.METADATA, (request, reply) -> reply.send(new MetadataResponseData()));
+    OtherProtocol probe = new OtherProtocol();
+    try (ServerFixture fixture =
+        ServerFixture.serving(Map.of("socket.send.buffer.bytes", "12345"), handler)) {
+      fixture.server.offer("PLAINTEXT", probe);
+      try (RawClient client = fixture.connect()) {
+        if (isClient) {
+          client.ask(ApiKeys.METADATA, METADATA_VERSION, new MetadataRequestData());
+        }
+        client.sendBytes(ByteBuffer.allocate(6).putInt(2).putShort(OtherProtocol.KEY).flip());
+        client.receiveFrame();
+      }
+    }
+    // Linux doubles the size.
+    assertThat(probe.sendBufferBytes % 12_345 == 0).isEqualTo(isClient);
+  }
+
   /** A protocol whose first and only frame is a byte. */
   static final class OtherProtocol implements ConnectionUpgrade {
     static final short KEY = 30_000;
     static final byte WELCOME = 7;
+
+    /** That of the last connection that was taken over. */
+    volatile int sendBufferBytes;
 
     @Override
     public short apiKey() {
@@ -211,6 +239,7 @@ class SocketServerTest {
 
     @Override
     public FrameConnection.Receiver upgrade(ByteBuffer request, FrameConnection connection) {
+      sendBufferBytes = connection.channel().config().getOption(ChannelOption.SO_SNDBUF);
       connection.send(5, to -> to.putInt(1).put(WELCOME));
       return new FrameConnection.Receiver() {
         @Override

@@ -35,6 +35,9 @@ final class FollowerProgress {
   /** Whether it is in the committed ISR, as {@link LeaderCore} knows it. */
   private boolean member;
 
+  /** Whether the high watermark waits for it, so that it can join the ISR. */
+  private boolean awaited;
+
   /**
    * @param sinceMs when the leadership began
    */
@@ -70,6 +73,19 @@ final class FollowerProgress {
 
   void member(boolean isIt) {
     member = isIt;
+  }
+
+  boolean isAwaited() {
+    return awaited;
+  }
+
+  void awaited(boolean isIt) {
+    awaited = isIt;
+  }
+
+  /** Whether it is connected, and lacks only records that may be on their way. */
+  boolean keepsUp(long nowMs) {
+    return linked && nowMs - caughtUpMs <= GOAL_MS_MAX;
   }
 
   /** Whether it seems to be connected. */

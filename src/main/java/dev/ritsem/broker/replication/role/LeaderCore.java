@@ -332,11 +332,33 @@ final class LeaderCore<T> {
       return true;
     }
     for (FollowerProgress follower : all) {
-      if (follower.isMember() ? !follower.hasAll(logStart, logEnd) : isCaughtUp(follower)) {
+      if (follower.isAwaited()
+          || (follower.isMember() ? !follower.hasAll(logStart, logEnd) : isCaughtUp(follower))) {
         return true;
       }
     }
     return false;
+  }
+
+  /**
+   * Lets the high watermark wait for followers that keep up and may join the ISR. Under steady
+   * load, a follower that is farther away than the members would otherwise never reach it. The wait
+   * ends with a proposal, or with the first call after the follower has fallen behind.
+   */
+  void awaitCandidates(IsrCandidates candidates, long nowMs) {
+    for (FollowerProgress follower : all) {
+      follower.awaited(
+          !follower.isMember()
+              && mayPropose(nowMs)
+              && follower.keepsUp(nowMs)
+              && follower.hasAll(logStart, epochStart)
+              && candidates.mayJoin(follower.id(), follower.brokerEpoch()));
+    }
+    advance();
+  }
+
+  private boolean mayPropose(long nowMs) {
+    return proposed == null && nowMs >= proposeNotBeforeMs;
   }
 
   /**
@@ -346,7 +368,7 @@ final class LeaderCore<T> {
    * @param selfEpoch this broker's own broker epoch
    */
   @Nullable List<IsrMember> propose(IsrCandidates candidates, long selfEpoch, long nowMs) {
-    if (proposed != null || nowMs < proposeNotBeforeMs) {
+    if (!mayPropose(nowMs)) {
       return null;
     }
     Set<BrokerId> next = null;
@@ -504,6 +526,7 @@ final class LeaderCore<T> {
     }
     for (FollowerProgress follower : all) {
       follower.member(isr.contains(follower.id()));
+      follower.awaited(false);
     }
     counted =
         Arrays.stream(all)
@@ -518,6 +541,9 @@ final class LeaderCore<T> {
       smallest = Math.min(smallest, follower.end());
     }
     replicatedEnd = smallest;
+    for (FollowerProgress follower : all) {
+      smallest = follower.isAwaited() ? Math.min(smallest, follower.end()) : smallest;
+    }
     if (!lacksReplicas()) {
       highWatermark = Math.max(highWatermark, smallest);
     }

@@ -484,6 +484,8 @@ public final class LeaderRole implements ReplicaRole {
   }
 
   private void propose() {
+    long before = core.highWatermark();
+    core.awaitCandidates(candidates, nowMs());
     List<IsrMember> isr = core.propose(candidates, node.brokerEpoch().getAsLong(), nowMs());
     if (isr != null) {
       send(
@@ -493,6 +495,10 @@ public final class LeaderRole implements ReplicaRole {
               core.leaderEpoch().value(),
               core.partitionEpoch(),
               isr));
+    }
+    if (core.highWatermark() != before) {
+      progressed(before);
+      afterChange();
     }
   }
 

@@ -113,6 +113,40 @@ class LeaderCoreTest {
   }
 
   @Test
+  void aDistantFollowerJoinsUnderSteadyLoad() {
+    LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 0);
+    List<IsrMember> proposal = null;
+    for (int now = 50; proposal == null && now < 1_000; now += 10) {
+      append(core, now, now);
+      core.followerFetched(SECOND, 7, now, now);
+      core.followerFetched(THIRD, 7, now - 50, now);
+      core.awaitCandidates(ANY, now);
+      proposal = core.propose(ANY, 3, now);
+    }
+
+    assertThat(proposal).hasSize(3);
+    assertThat(core.highWatermark()).as("the new member has all committed records").isEqualTo(50);
+  }
+
+  @Test
+  void theHighWatermarkWaitsOnlyForAFollowerThatKeepsUpAndMayJoin() {
+    LeaderCore<String> core = leader(List.of(SELF), 0, 0);
+    append(core, 10, 0);
+    core.followerFetched(SECOND, 7, 5, 0);
+    core.awaitCandidates(NOBODY, 0);
+    append(core, 20, 0);
+    assertThat(core.highWatermark()).isEqualTo(20);
+
+    core.awaitCandidates(ANY, 0);
+    append(core, 30, 0);
+    assertThat(core.highWatermark()).isEqualTo(20);
+    assertThat(core.isUnsettled()).isTrue();
+
+    core.awaitCandidates(ANY, 1_001);
+    assertThat(core.highWatermark()).isEqualTo(30);
+  }
+
+  @Test
   void aDisconnectedFollowerDoesNotDelayAppends() {
     LeaderCore<String> core = leader(List.of(SELF), 0, 10);
     core.followerFetched(SECOND, 7, 10, 0);

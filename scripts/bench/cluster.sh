@@ -1,6 +1,8 @@
 # What the control scripts of all brokers have in common; to be sourced. Needs: state, port, start_node N.
 count=${BENCH_NODES:-1}
 heap=${BENCH_HEAP:-1g}
+# What delays the traffic between the nodes: nothing, "relay", or "namespaces".
+distance=${BENCH_DISTANCE:-}
 
 nodes() { seq 1 "$count"; }
 pidfile() { echo "$state/node-$1.pid"; }
@@ -22,8 +24,32 @@ listed() {
   for n in $(nodes); do list=$list,$("$@" "$n"); done
   echo "${list#,}"
 }
-address() { echo "127.0.0.1:$((port + $1 - 1))"; }
-tls_address() { echo "127.0.0.1:$((port + 50 + $1))"; }
+# Where clients and other nodes find node N. The script "namespaces" creates these addresses.
+host() { if [ "$distance" = namespaces ]; then echo "198.18.$1.2"; else echo 127.0.0.1; fi; }
+peer_host() { if [ "$distance" = namespaces ]; then echo "198.19.0.$1"; else echo 127.0.0.1; fi; }
+address() { echo "$(host "$1"):$((port + $1 - 1))"; }
+tls_address() { echo "$(host "$1"):$((port + 50 + $1))"; }
+relayed_ports() { echo "$((port + 400 + $1)):$((port + 300 + $1))"; }
+
+# The listeners of node N, and with "advertised" the addresses under which others reach them.
+listeners() {
+  local list peer_port=$((port + 300 + $1))
+  list=PLAINTEXT://$(address "$1")
+  [ "$distance${2:-}" != relayadvertised ] || peer_port=$((port + 400 + $1))
+  [ -z "${BENCH_TLS:-}" ] || list+=,SSL://$(tls_address "$1")
+  [ -z "$distance" ] || list+=,BROKER://$(peer_host "$1"):$peer_port
+  echo "$list"
+}
+inter_broker_listener() { if [ -n "$distance" ]; then echo BROKER; else echo PLAINTEXT; fi; }
+
+# launch N COMMAND…: starts the process of node N.
+launch() {
+  local n=$1 machine=()
+  shift
+  [ "$distance" != namespaces ] || machine=(ip netns exec "ritsem-bench-$n")
+  setsid "${machine[@]}" "$@" > "$state/logs/out-$n.log" 2>&1 < /dev/null 9>&- &
+  echo $! > "$(pidfile "$n")"
+}
 
 # Settings of a TLS listener, one a line; none without BENCH_TLS, the key store.
 tls_settings() {
@@ -56,7 +82,7 @@ s3_settings() {
   printf "$1%s\n" "ritsem.tier=s3://${BENCH_S3##*/}/bench" "ritsem.tier.s3.endpoint=${BENCH_S3%/*}" ritsem.tier.s3.region=us-east-1
 }
 
-# start | stop | kill [N], pid, bootstrap, bootstrap-tls, http
+# start | stop | kill [N], pid, bootstrap, bootstrap-tls, relays, http
 common() {
   local n wanted=${2:-$(nodes)}
   case $1 in
@@ -76,6 +102,7 @@ common() {
   pid) listed pidfile ;;
   bootstrap) listed address ;;
   bootstrap-tls) listed tls_address ;;
+  relays) listed relayed_ports ;;
   http) ;; # the addresses of the nodes' HTTP servers, if they have some
   *) echo "unknown command $1" >&2; exit 2 ;;
   esac

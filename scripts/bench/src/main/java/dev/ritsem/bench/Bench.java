@@ -18,7 +18,7 @@ import java.util.Map;
  */
 public final class Bench {
   private static final String USAGE =
-      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas aggregate standby warm machine | ready | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
+      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
   private static final int READY_LIMIT_S = 60;
 
   private Bench() {}
@@ -42,6 +42,9 @@ public final class Bench {
                   arguments[3],
                   arguments[4])
               .draw();
+      case "relay" ->
+          new Relay(Integer.parseInt(arguments[1]))
+              .forward(Arrays.copyOfRange(arguments, 2, arguments.length));
       case "ready" -> System.exit(isReady() ? 0 : 1);
       default -> System.exit(measure(arguments) ? 0 : 1);
     }
@@ -151,6 +154,7 @@ public final class Bench {
             "killed_first_produce_s",
             "idle_rss_mb",
             "loaded_rss_mb",
+            "ack_p50_ms",
             "ack_p99_ms",
             "gap_led_by_victim_s",
             "gap_elsewhere_s",

@@ -6,8 +6,8 @@ import dev.ritsem.base.BrokerId;
 final class FollowerProgress {
   static final long UNKNOWN = -1L;
 
-  /** Longer than a round trip to any follower, during which it confirms only earlier records. */
-  private static final long GOAL_MS_MAX = 1_000;
+  /** A follower that was caught up this recently is only a few round trips behind. */
+  private static final long KEEPS_UP_MS = 1_000;
 
   private final BrokerId id;
 
@@ -19,6 +19,9 @@ final class FollowerProgress {
 
   /** The last time at which the follower had all records of the leader; never decreases. */
   private long caughtUpMs;
+
+  /** Whether {@link #caughtUpMs} is more than the grace that a new follower gets. */
+  private boolean hasCaughtUp;
 
   private long lastPullMs;
 
@@ -85,7 +88,7 @@ final class FollowerProgress {
 
   /** Whether it is connected, and lacks only records that may be on their way. */
   boolean keepsUp(long nowMs) {
-    return linked && nowMs - caughtUpMs <= GOAL_MS_MAX;
+    return linked && hasCaughtUp && nowMs - caughtUpMs <= KEEPS_UP_MS;
   }
 
   /** Whether it seems to be connected. */
@@ -99,19 +102,20 @@ final class FollowerProgress {
   }
 
   /**
-   * Processes a fetch request, whose offset is the follower's log end. A follower that is always
-   * slightly behind a busy leader counts as caught up if it reaches the leader's log end of the
-   * previous request, or of an earlier one whose records may still have been on their way.
+   * Processes a fetch request or a confirmation. Behind a busy leader, a follower never has the
+   * newest records. So it counts as caught up, as of then, when it reaches the leader's log end of
+   * an earlier request.
    */
   void followerFetched(long pullingEpoch, long itsEnd, long leaderEnd, long nowMs) {
     brokerEpoch = pullingEpoch;
     end = itsEnd;
+    hasCaughtUp |= itsEnd >= Math.min(leaderEnd, goal);
     if (itsEnd >= leaderEnd) {
       caughtUpMs = nowMs;
     } else if (itsEnd >= goal) {
       caughtUpMs = Math.max(caughtUpMs, goalMs);
     }
-    if (itsEnd >= goal || leaderEnd <= goal || nowMs - goalMs >= GOAL_MS_MAX) {
+    if (itsEnd >= goal || leaderEnd <= goal) {
       goal = leaderEnd;
       goalMs = nowMs;
     }

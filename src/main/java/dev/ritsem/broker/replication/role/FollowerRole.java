@@ -116,7 +116,7 @@ public final class FollowerRole implements ReplicaRole {
   private @Nullable LogReport reported;
 
   /**
-   * @param bytesMax how much to fetch at once (replica.fetch.max.bytes)
+   * @param bytesMax how much the leader may send before it is confirmed (replica.fetch.max.bytes)
    * @param follow subscribes to the partition at the leader; its events must be passed to this
    *     replica later, on the owner's thread
    */

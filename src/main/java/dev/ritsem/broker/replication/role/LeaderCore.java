@@ -275,8 +275,9 @@ final class LeaderCore<T> {
   }
 
   /**
-   * Processes a follower's fetch request, whose offset is its log end. The offset may be lower than
-   * before if the follower has lost its disk. Requests of an older broker epoch are ignored.
+   * Processes a follower's fetch request, which confirms all records before its offset. The offset
+   * may be lower than before if the follower has lost its disk. Requests of an older broker epoch
+   * are ignored.
    */
   void followerFetched(BrokerId broker, long brokerEpoch, long end, long nowMs) {
     FollowerProgress follower = followers.get(broker);

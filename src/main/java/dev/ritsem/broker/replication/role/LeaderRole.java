@@ -485,7 +485,9 @@ public final class LeaderRole implements ReplicaRole {
 
   private void propose() {
     long before = core.highWatermark();
-    core.awaitCandidates(candidates, nowMs());
+    // Not limited by the rejoin gate: its comparison needs a follower that has all committed
+    // records.
+    core.awaitCandidates(node.candidates(), nowMs());
     List<IsrMember> isr = core.propose(candidates, node.brokerEpoch().getAsLong(), nowMs());
     if (isr != null) {
       send(

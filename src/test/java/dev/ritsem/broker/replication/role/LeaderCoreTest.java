@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderCoreTest {
   private static final BrokerId SELF = new BrokerId(1);
@@ -125,13 +127,18 @@ class LeaderCoreTest {
     }
 
     assertThat(proposal).hasSize(3);
-    assertThat(core.highWatermark()).as("the new member has all committed records").isEqualTo(50);
+    assertThat(core.highWatermark()).as("the new member has all committed records").isEqualTo(100);
   }
 
   @Test
   void theHighWatermarkWaitsOnlyForAFollowerThatKeepsUpAndMayJoin() {
     LeaderCore<String> core = leader(List.of(SELF), 0, 0);
+    append(core, 5, 0);
+    core.followerFetched(SECOND, 7, 0, 0);
+    core.awaitCandidates(ANY, 0);
     append(core, 10, 0);
+    assertThat(core.highWatermark()).as("a new replica has never caught up").isEqualTo(10);
+
     core.followerFetched(SECOND, 7, 5, 0);
     core.awaitCandidates(NOBODY, 0);
     append(core, 20, 0);
@@ -177,24 +184,15 @@ class LeaderCoreTest {
     }
   }
 
-  @Test
-  void aDistantFollowerWithSeveralResponsesOnTheirWayStays() {
+  @ParameterizedTest
+  @ValueSource(ints = {50, 1_500, 4_000})
+  void aFollowerWithSeveralResponsesOnTheirWayStays(int delayMs) {
     LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 0);
-    for (int end = 50; end < 3 * RULES.lagMaxMs(); end += 10) {
-      append(core, end, end);
-      core.followerFetched(SECOND, 7, end - 50, end);
-      assertThat(core.propose(ANY, 3, end)).isNull();
+    for (int now = 0; now < 3 * RULES.lagMaxMs(); now += 10) {
+      append(core, now + 1, now);
+      core.followerFetched(SECOND, 7, Math.max(0, now + 1 - delayMs), now);
+      assertThat(core.propose(ANY, 3, now)).isNull();
     }
-  }
-
-  @Test
-  void aFollowerThatIsAlwaysSecondsBehindLeavesTheIsr() {
-    LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 0);
-    for (int now = 0; now <= RULES.lagMaxMs(); now += 10) {
-      append(core, now + 2_000, now);
-      core.followerFetched(SECOND, 7, now, now);
-    }
-    assertThat(core.propose(ANY, 3, RULES.lagMaxMs() + 1)).containsExactly(new IsrMember(SELF, 3));
   }
 
   @Test

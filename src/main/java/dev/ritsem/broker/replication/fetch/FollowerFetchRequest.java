@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * and the follower only {@linkplain Purpose#CONFIRM confirms} what has arrived.
  *
  * @param leaderEpoch the leader epoch that the follower follows; the leader rejects any other
- * @param fetchOffset the follower's log end offset
+ * @param fetchOffset the follower's log end offset; in a confirmation, the end of the records that
+ *     need no flush
  * @param lastFetchedEpoch the leader epoch of the follower's last record, from which the leader
  *     computes where the logs diverge (KIP-595); -1 if its log is empty
  * @param seenHighWatermark the high watermark that the follower knows; -1 if it knows none

@@ -253,7 +253,8 @@ public final class FollowerFetchSession {
     if (pending.isUnconfirmed && !(answer instanceof FollowerFetchResponse.Refused)) {
       releasePlace(pending);
     }
-    chargeExtra(pending, partition.extraBytes());
+    int windowBytes = window != null && isCharged(pending.key) ? SendWindow.HEAP_BYTES_MAX : 0;
+    chargeExtra(pending, partition.extraBytes() + windowBytes);
     return answer;
   }
 
@@ -420,17 +421,14 @@ public final class FollowerFetchSession {
    */
   private void holdBack(
       PendingFollowerFetch pending, FollowerFetchTarget partition, FollowerFetchRequest fetch) {
-    pending.state = State.THROTTLED;
     release(ask(pending, partition, fetch, 0));
-    Waiter unused =
+    pending.throttle(
         outbound.after(
             ReplicationThrottle.AGAIN_MS,
             () -> {
-              if (pending.state == State.THROTTLED) {
-                makeReady(pending);
-                sendReady();
-              }
-            });
+              makeReady(pending);
+              sendReady();
+            }));
   }
 
   /** Sends an answer after which no fetch is pending. */

@@ -25,7 +25,7 @@ public record PeerSettings(int connectionsPerLeader, long handedOutBytesMax) {
           .atLeast(0)
           .documentation(
               "Maximum bytes of fetched records per connection that are not in the logs yet. At"
-                  + " the limit the follower stops reading from it.")
+                  + " the limit, or at 1,024 responses, the follower stops reading from it.")
           .build();
 
   /** All of them, for the node's table of declared settings. */

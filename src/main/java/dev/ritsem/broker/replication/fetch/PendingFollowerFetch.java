@@ -94,7 +94,7 @@ final class PendingFollowerFetch {
   /** Whether it holds a place of {@link FollowerFetchTargets#reserveUnconfirmed}. */
   boolean isUnconfirmed;
 
-  /** What is charged for {@link FollowerFetchTarget#extraBytes}. */
+  /** What is charged for {@link FollowerFetchTarget#extraBytes} and the window. */
   int extraBytes;
 
   /** What the follower knows. */
@@ -102,7 +102,9 @@ final class PendingFollowerFetch {
 
   private long sentLogStartOffset = UNKNOWN_OFFSET;
 
+  /** For records, a leadership, or the end of a throttle's pause. */
   private @Nullable Waiter appendWaiter;
+
   private @Nullable Waiter progressWaiter;
 
   /**
@@ -189,6 +191,11 @@ final class PendingFollowerFetch {
       state = State.PARKED;
     }
     return appendWaiter != null;
+  }
+
+  void throttle(Waiter timer) {
+    state = State.THROTTLED;
+    appendWaiter = timer;
   }
 
   boolean knows(FollowerFetchResponse.Records offsets) {

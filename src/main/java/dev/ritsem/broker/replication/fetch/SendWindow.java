@@ -10,6 +10,9 @@ final class SendWindow {
   /** Each response costs the follower a message and a buffer, however small it is. */
   static final int RESPONSES_MAX = 64;
 
+  /** What a full window takes on the leader. */
+  static final int HEAP_BYTES_MAX = 32 * RESPONSES_MAX;
+
   /**
    * @param offset an offset of its first batch
    */

@@ -138,8 +138,7 @@ public final class FetchResponder implements FollowerFetchTarget {
     if (!discards.allows(follower.id(), log, request, answer)) {
       return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
     }
-    if (answer instanceof FollowerFetchResponse.Records
-        || answer instanceof FollowerFetchResponse.StartMoved) {
+    if (acceptsOffset(answer)) {
       acceptOffset(follower, request, view);
     } else if (answer instanceof FollowerFetchResponse.Purged purged && maxBytes > 0) {
       // Without bytes the session only probes, and drops the answer.
@@ -152,10 +151,16 @@ public final class FetchResponder implements FollowerFetchTarget {
       FollowerId follower, FollowerFetchRequest request, Log log, long offset, int maxBytes) {
     LogView view = log.view();
     FollowerFetchResponse answer = LeaderResponse.inStream(request, view, offset, maxBytes);
-    if (answer instanceof FollowerFetchResponse.Records) {
+    // A confirmation counts even if the stream ends.
+    if (acceptsOffset(answer) || acceptsOffset(LeaderResponse.to(request, view, 0))) {
       acceptOffset(follower, request, view);
     }
     return answer;
+  }
+
+  private static boolean acceptsOffset(FollowerFetchResponse answer) {
+    return answer instanceof FollowerFetchResponse.Records
+        || answer instanceof FollowerFetchResponse.StartMoved;
   }
 
   /** The follower has all that the leader has before the fetch offset. */

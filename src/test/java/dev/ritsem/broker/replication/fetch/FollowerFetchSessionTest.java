@@ -26,9 +26,15 @@ class FollowerFetchSessionTest {
   private final SimulatedLoop loop = new SimulatedLoop();
   private final Map<TopicId, ModelPartition> partitions = new HashMap<>();
   private final Sent out = new Sent();
+  private final ReplicationThrottleTest.FixedRules throttle =
+      new ReplicationThrottleTest.FixedRules();
   private final FollowerFetchSession session =
       new FollowerFetchSession(
-          new FollowerId(new BrokerId(2), 9), new Targets(), out, ReplicationThrottle.NONE, loop);
+          new FollowerId(new BrokerId(2), 9),
+          new Targets(),
+          out,
+          new ReplicationThrottle(throttle),
+          loop);
   private long lastFetchId;
   private int freePlaces = PLACES;
 
@@ -809,6 +815,35 @@ class FollowerFetchSessionTest {
     assertThat(out.answers).isEmpty();
     assertThat(partition.answers).isZero();
     assertThat(freePlaces).isEqualTo(PLACES);
+  }
+
+  @Test
+  void confirmationsOfAThrottledStreamAddNoTimers() {
+    ModelPartition partition = streaming();
+    throttle.named.add(partition.topicId);
+    throttle.bytesPerSecond = 1;
+    append(partition, 100);
+    for (int i = 1; i <= 10; i++) {
+      confirm(partition, lastFetchId, i);
+    }
+    settle();
+    int before = partition.answers;
+
+    loop.advanceMs(ReplicationThrottle.AGAIN_MS);
+
+    assertThat(partition.answers - before).isOne();
+  }
+
+  @Test
+  void aStreamIsChargedWhereItsFetchIs() {
+    out.chargesReplication = true;
+    ModelPartition partition = streaming();
+
+    append(partition, 1);
+    assertThat(out.chargedBytes).isGreaterThan(FollowerFetchTargets.FETCH_BYTES);
+
+    forget(partition);
+    assertThat(out.chargedBytes).isZero();
   }
 
   /** A partition that has sent one word in a stream. */

@@ -193,6 +193,19 @@ class FetchResponderTest {
     return count;
   }
 
+  @Test
+  void aConfirmationCountsAlthoughItsStreamEnds() {
+    log.roll();
+    FollowerFetchRequest confirmation =
+        new FollowerFetchRequest(
+            ID.topicId(), 0, EPOCH, 1, 1, 1, 1_000, 0, FollowerFetchRequest.Purpose.CONFIRM);
+
+    assertThat(leader.continueStream(FOLLOWER, confirmation, 1, 0))
+        .isInstanceOf(FollowerFetchResponse.StreamEnded.class);
+
+    assertThat(leader.endOf(FOLLOWER.id(), EPOCH)).hasValue(1);
+  }
+
   /** Gives the leader the same records under a new mark. */
   private PurgeMark purge(long id) {
     PurgeMark mark = new PurgeMark(9, id);

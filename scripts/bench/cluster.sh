@@ -5,6 +5,10 @@ heap=${BENCH_HEAP:-1g}
 distance=${BENCH_DISTANCE:-}
 
 nodes() { seq 1 "$count"; }
+# The first three nodes are the voters.
+voter_ids() { seq 1 $((count < 3 ? count : 3)); }
+# With BENCH_RACKS, the nodes are dealt out to so many racks.
+rack_settings() { [ -z "${BENCH_RACKS:-}" ] || echo "broker.rack=rack-$(($1 % BENCH_RACKS))"; }
 pidfile() { echo "$state/node-$1.pid"; }
 data_of() { echo "$state/data/$1"; }
 # A process that has ended stays in the table until its parent asks, which takes some systems a second.
@@ -14,14 +18,14 @@ alive() {
 }
 
 wipe() {
-  rm -rf "$state/data"
+  rm -rf "$state/data" "$state/logs"
   mkdir -p "$state/data" "$state/logs"
 }
 
-# A list of something of each node: each N COMMAND.
+# listed COMMAND [IDS]: the output of the command for each node, or for those that IDS prints, with commas.
 listed() {
   local list='' n
-  for n in $(nodes); do list=$list,$("$@" "$n"); done
+  for n in $(${2:-nodes}); do list=$list,$("$1" "$n"); done
   echo "${list#,}"
 }
 # Where clients and other nodes find node N. The script "namespaces" creates these addresses.
@@ -47,7 +51,7 @@ launch() {
   local n=$1 machine=()
   shift
   [ "$distance" != namespaces ] || machine=(ip netns exec "ritsem-bench-$n")
-  setsid "${machine[@]}" "$@" > "$state/logs/out-$n.log" 2>&1 < /dev/null 9>&- &
+  setsid "${machine[@]}" "$@" >> "$state/logs/out-$n.log" 2>&1 < /dev/null 9>&- &
   echo $! > "$(pidfile "$n")"
 }
 

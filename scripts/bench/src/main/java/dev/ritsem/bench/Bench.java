@@ -18,7 +18,7 @@ import java.util.Map;
  */
 public final class Bench {
   private static final String USAGE =
-      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
+      "scenarios: produce consume e2e small rawproduce startup failover wide nodes topics groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
   private static final int READY_LIMIT_S = 60;
 
   private Bench() {}
@@ -103,6 +103,7 @@ public final class Bench {
       case "startup" -> StartupScenario.run(parameters, measurement);
       case "failover" -> FailoverScenario.run(parameters, measurement);
       case "wide" -> WideTopicScenario.run(parameters, measurement);
+      case "nodes" -> ManyNodesScenario.run(parameters, measurement);
       case "topics" -> ManyTopicsScenario.run(parameters, measurement);
       case "groups" -> GroupsScenario.run(parameters, measurement);
       case "commits" -> CommitsScenario.run(parameters, measurement);

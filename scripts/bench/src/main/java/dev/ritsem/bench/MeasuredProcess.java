@@ -128,6 +128,38 @@ final class MeasuredProcess {
     }
   }
 
+  /** The open sockets of all nodes. A connection between two nodes counts at both. */
+  static long sockets() throws IOException {
+    long count = 0;
+    for (String file : pidFiles()) {
+      try (Stream<Path> descriptors = Files.list(process(file).resolve("fd"))) {
+        count += descriptors.filter(MeasuredProcess::isSocket).count();
+      }
+    }
+    return count;
+  }
+
+  private static boolean isSocket(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString().startsWith("socket:");
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+
+  /** How many lines with this text the nodes have printed since their storage was formatted. */
+  static long outputLines(String text) throws IOException {
+    long count = 0;
+    String[] files = pidFiles();
+    for (int node = 1; node <= files.length; node++) {
+      Path output = Path.of(files[node - 1]).resolveSibling("logs/out-" + node + ".log");
+      try (Stream<String> lines = Files.lines(output)) {
+        count += lines.filter(line -> line.contains(text)).count();
+      }
+    }
+    return count;
+  }
+
   /** Without arrays of int, with which the collector fills gaps. */
   private static long heapBytes(String histogram) {
     return histogram

@@ -1,5 +1,6 @@
 package dev.ritsem.base.concurrent;
 
+import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 
 /** The heap of a JVM, as far as a node watches it. Tests replace it. */
@@ -12,7 +13,10 @@ public interface Heap {
       new Heap() {
         @Override
         public boolean isFullerThan(double share) {
-          return HeapExhaustion.isOldGenerationAbove(share, MemoryPoolMXBean::getCollectionUsage);
+          // G1 does not update its figure after a collection that finds nothing to compact.
+          return HeapExhaustion.isOldGenerationAbove(
+              share,
+              pool -> ConcurrentG1.manages(pool) ? pool.getUsage() : pool.getCollectionUsage());
         }
 
         @Override
@@ -28,18 +32,24 @@ public interface Heap {
         @Override
         public void collect() {
           System.gc();
+          ManagementFactory.getMemoryPoolMXBeans().stream()
+              .filter(ConcurrentG1::manages)
+              .forEach(ConcurrentG1::compact);
         }
       };
 
-  /** Whether the last full collection has left more than this share in use, from 0 to 1. */
+  /**
+   * Whether the last collection of the old generation has left more than this share in use, from 0
+   * to 1. With {@link ConcurrentG1}, whether G1 has failed to keep it below that share.
+   */
   boolean isFullerThan(double share);
 
-  /** Whether more than this share is in use now, including what a full collection would free. */
+  /** Whether more than this share is in use now, including what a collection would free. */
   boolean isFullerWithGarbageThan(double share);
 
   /** The bytes that the current thread has ever allocated; always -1 if the JVM does not tell. */
   long allocatedByThisThread();
 
-  /** Runs a full collection. Blocks. */
+  /** Collects the whole heap. Blocks, for seconds if the heap is large. */
   void collect();
 }

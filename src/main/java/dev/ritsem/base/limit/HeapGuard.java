@@ -22,7 +22,7 @@ public final class HeapGuard {
   /** What a collection must leave at most. The gap keeps the next collection far away. */
   private static final double ROOMY = 0.75;
 
-  /** Collections stop all threads, so each is followed by a pause of this many times its length. */
+  /** Collections are expensive, so each is followed by a pause of this many times its length. */
   private static final int PAUSE_FACTOR = 9;
 
   private static final ThreadLocal<Operation> CURRENT = new ThreadLocal<>();

@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.broker.log.directory.DiskReserve;
@@ -34,7 +35,12 @@ public final class ResourceFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     MemoryWatch watch =
-        new MemoryWatch(node.memory(), node.metadataMemory(), node.machine().heap(), node.clock());
+        new MemoryWatch(
+            node.memory(),
+            node.metadataMemory(),
+            node.machine().heap(),
+            IdleThreads.of("ritsem-collections", 1),
+            node.clock());
     memory = watch;
     node.metrics().add(new MemoryMetrics(node.memory(), node.clock()));
     node.every(

@@ -7,6 +7,9 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.wire.calls.ResourceReport.MemoryShortage;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,11 +46,13 @@ public final class MemoryWatch {
   private final MemoryBudget budget;
   private final MetadataMemory metadata;
   private final Heap heap;
+  private final Executor collector;
   private final Clock clock;
 
   /** Guarded by this, like all below. */
   private boolean isNearlyFull;
 
+  private Future<?> collection = CompletableFuture.completedFuture(null);
   private Duration pause = Duration.ZERO;
   private long refusals;
   private long lostClaims;
@@ -59,14 +64,21 @@ public final class MemoryWatch {
   /** Null without a recent shortage. */
   private volatile @Nullable MemoryShortage shortage;
 
-  public MemoryWatch(MemoryBudget budget, MetadataMemory metadata, Heap heap, Clock clock) {
+  /**
+   * A watch that nobody has checked yet.
+   *
+   * @param collector waits for garbage collections, so that the checks go on during concurrent ones
+   */
+  public MemoryWatch(
+      MemoryBudget budget, MetadataMemory metadata, Heap heap, Executor collector, Clock clock) {
     this.budget = budget;
     this.metadata = metadata;
     this.heap = heap;
+    this.collector = collector;
     this.clock = clock;
   }
 
-  /** May block for a garbage collection. */
+  /** Does not wait for the garbage collection that it may request. */
   public synchronized void check() {
     long now = clock.nanoTime();
     if (isDue(measuredAt, MEASUREMENT_INTERVAL, now)) {
@@ -88,11 +100,22 @@ public final class MemoryWatch {
         heap.isFullerThan(Heap.NEARLY_FULL)
             ? isDue(collectedAt, COLLECTION_INTERVAL, now)
             : isDue(collectedAt, pause, now) && heap.isFullerWithGarbageThan(WORTH_COLLECTING);
-    if (collects) {
+    if (collects && collection.isDone()) {
       collectedAt = now;
-      heap.collect();
-      pause = Duration.ofNanos(clock.nanoTime() - now).multipliedBy(PAUSE_FACTOR);
+      collection = CompletableFuture.runAsync(() -> collect(now), collector);
     }
+    informBudget();
+  }
+
+  private void collect(long requestedAt) {
+    heap.collect();
+    synchronized (this) {
+      pause = Duration.ofNanos(clock.nanoTime() - requestedAt).multipliedBy(PAUSE_FACTOR);
+      informBudget();
+    }
+  }
+
+  private void informBudget() {
     boolean was = isNearlyFull;
     isNearlyFull = heap.isFullerThan(Heap.NEARLY_FULL);
     budget.heapIsNearlyFull(isNearlyFull);

@@ -10,19 +10,23 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.ReplicasInMemory;
 import dev.ritsem.wire.calls.ResourceReport.MemoryShortage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class MemoryWatchTest {
   private final ManualClock clock = new ManualClock(0);
   private final MemoryBudget budget = new MemoryBudget(100 << 20);
   private final SharesOfHeap heap = new SharesOfHeap();
+  private Executor collector = Runnable::run;
   private final MemoryWatch watch =
       new MemoryWatch(
           budget,
           new MetadataMemory(
               budget, new ImagePublisher(), new ReplicasInMemory(List.of()), Settings::defaults),
           heap,
+          collection -> collector.execute(collection),
           clock);
 
   private static final class SharesOfHeap implements Heap {
@@ -129,6 +133,22 @@ class MemoryWatchTest {
     checkFor(60);
     assertThat(watch.shortage()).isNull();
     assertThat(heap.collections).isEqualTo(3);
+  }
+
+  @Test
+  void theChecksGoOnDuringAConcurrentCollection() {
+    List<Runnable> requested = new ArrayList<>();
+    collector = requested::add;
+    heap.garbage = 0.95;
+    checkFor(1);
+    heap.afterCollection = 0.95;
+    checkFor(60);
+    assertThat(admits()).isFalse();
+    assertThat(requested).hasSize(1);
+
+    requested.get(0).run();
+
+    assertThat(admits()).isTrue();
   }
 
   private void collectedAt(double live) {

@@ -31,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 class FullHeapIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
+  /** Just large enough for the launcher to choose G1. */
+  private static final String LARGE_HEAP = "1100m";
+
   @RegisterExtension final RealNodes nodes = new RealNodes();
 
   private Path directory;
@@ -44,7 +47,17 @@ class FullHeapIT {
 
   @Test
   void aNearlyFullHeapRefusesNewStateAndHealthNamesTheHeaviestUser() throws IOException {
-    Victim victim = new Victim(nodes, directory, leakingUpTo(93));
+    fillAndFree(leakingUpTo(93));
+  }
+
+  @Test
+  @Tag("nightly")
+  void theSameHoldsWithTheCollectorOfALargeHeap() throws IOException {
+    fillAndFree(leakingUpTo(93).withHeap(LARGE_HEAP));
+  }
+
+  private void fillAndFree(NodeOptions options) throws IOException {
+    Victim victim = new Victim(nodes, directory, options);
     RealNode node = victim.node();
     Attacker user = new Attacker(victim);
     Deadline.in(LIMIT).await("a group is accepted", () -> commitNewGroup(user) == Errors.NONE);
@@ -70,7 +83,17 @@ class FullHeapIT {
 
   @Test
   void aNodeThatRunsOutOfHeapExitsWithCode4() throws IOException {
-    RealNode node = nodes.start(directory, leakingUpTo(200));
+    exhaust(leakingUpTo(200));
+  }
+
+  @Test
+  @Tag("nightly")
+  void aNodeThatRunsOutOfALargeHeapExitsWithCode4() throws IOException {
+    exhaust(leakingUpTo(200).withHeap(LARGE_HEAP));
+  }
+
+  private void exhaust(NodeOptions options) throws IOException {
+    RealNode node = nodes.start(directory, options);
 
     Files.createFile(flag);
 

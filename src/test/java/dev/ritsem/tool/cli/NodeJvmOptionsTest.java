@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The launcher limits a node's direct memory, here with a script in place of the JVM. */
-class DirectMemoryLimitTest {
+/** The launcher fits a node's options to its heap, here with a script in place of the JVM. */
+class NodeJvmOptionsTest {
   private static final String LIMIT = "-XX:MaxDirectMemorySize=";
 
   /** Prints its options, or a heap of 512 MB as the one that it would choose. */
@@ -66,6 +66,53 @@ class DirectMemoryLimitTest {
   @CsvSource({"RITSEM_HEAP_OPTS", "RITSEM_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
   void theLimitOfAnOperatorIsKept(String variable) throws Exception {
     assertThat(start(variable, LIMIT + "5g").replace(LIMIT + "5g", "")).doesNotContain(LIMIT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', -XX:+UseSerialGC",
+    "-Xmx1024m, -XX:+UseSerialGC",
+    "-Xmx1025m, -XX:+UseG1GC",
+    "-Xmx8g -XX:MaxDirectMemorySize=1g, -XX:+UseG1GC",
+    "-XX:MaxRAMPercentage=25, -XX:+UseSerialGC",
+    "-XX:MaxRAMPercentage=75, -XX:+UseG1GC"
+  })
+  void theCollectorDependsOnTheHeap(String heap, String collector) throws Exception {
+    String options = start("RITSEM_HEAP_OPTS", heap);
+
+    assertThat(options.lines().filter(option -> option.endsWith("GC"))).containsExactly(collector);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1g, 16, 32m", "8g, 2, 64m", "8g, 16, 512m", "2g, 64, 512m"})
+  void theYoungGenerationOfALargeHeapGrowsWithTheCores(String heap, int cores, String young)
+      throws Exception {
+    Path nproc = Files.writeString(installed.resolve("bin/nproc"), "#!/bin/sh\necho " + cores);
+    Files.setPosixFilePermissions(nproc, PosixFilePermissions.fromString("rwxr-xr-x"));
+    String path = installed.resolve("bin") + ":" + System.getenv("PATH");
+
+    assertThat(start(Map.of("RITSEM_HEAP_OPTS", "-Xmx" + heap, "PATH", path)).lines())
+        .containsOnlyOnce("-XX:MaxNewSize=" + young);
+  }
+
+  @Test
+  void aLargeHeapHasItsFullSizeFromTheStartUnlessTheOperatorNamesAnother() throws Exception {
+    assertThat(start("RITSEM_HEAP_OPTS", "-Xmx8g").lines()).contains("-Xms8192m");
+    assertThat(start("RITSEM_HEAP_OPTS", "-Xms1g -Xmx8g")).containsOnlyOnce("-Xms");
+    assertThat(start("RITSEM_HEAP_OPTS", "-Xmx1g")).doesNotContain("-Xms");
+  }
+
+  @Test
+  void aRequestedCollectionDoesNotStopANodeWithALargeHeap() throws Exception {
+    assertThat(start("RITSEM_HEAP_OPTS", "-Xmx8g")).contains("-XX:+ExplicitGCInvokesConcurrent");
+  }
+
+  /** A JVM refuses to start with two. */
+  @ParameterizedTest
+  @CsvSource({"RITSEM_HEAP_OPTS", "RITSEM_NODE_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+  void theCollectorOfAnOperatorIsTheOnlyOne(String variable) throws Exception {
+    assertThat(start(variable, "-Xmx1g -XX:+UseZGC"))
+        .doesNotContain("-XX:+UseSerialGC", "-XX:+UseG1GC", "-XX:MaxNewSize=");
   }
 
   @Test

@@ -35,7 +35,15 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - if: matrix.part == 'release'
         uses: azure/setup-helm@v4
-      - run: .ci/nightly ${{ matrix.part }}
+      # The release tests use the Java runtime that a release bundles.
+      - if: matrix.part == 'release'
+        uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: .ci/nightly ${{ matrix.part }} ${JAVA_HOME_25_X64:+"-Dritsem.runtime.jdk=$JAVA_HOME_25_X64"}
+        env:
+          JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
       - if: failure()
         uses: actions/upload-artifact@v5
         with:

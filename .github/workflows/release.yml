@@ -16,7 +16,7 @@ jobs:
     needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    # The bundled Java runtime must come from the distribution that the image is based on.
+    # The distribution that the image is based on.
     container: debian:12
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless binutils
@@ -24,7 +24,14 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - name: Check that the tag matches the version
         run: grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
-      - run: scripts/release --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Build on JDK 17, and bundle JDK 25
+        env:
+          JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
+        run: scripts/release --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --runtime "$JAVA_HOME_25_X64"
       - uses: actions/upload-artifact@v5
         with:
           name: unsigned

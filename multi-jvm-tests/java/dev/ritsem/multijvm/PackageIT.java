@@ -66,6 +66,7 @@ class PackageIT {
               () -> node.said().contains("Transitioning from RECOVERY to RUNNING"),
               node::said);
       assertThat(node.said()).contains("cluster " + CLUSTER_ID);
+      assertThat(node.said()).as("the JVM is silent").doesNotContain("WARNING:", "VM warning");
       assertThat(ProcessHandle.current().descendants())
           .as("runs with the Java of the package")
           .anySatisfy(

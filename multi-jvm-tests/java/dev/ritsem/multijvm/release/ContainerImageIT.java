@@ -50,7 +50,7 @@ class ContainerImageIT {
     awaitResponse("single", LOCAL_READINESS);
     assertThat(containers.exec("single", "cat /proc/1/maps"))
         .as("the class archive is in use")
-        .contains("/opt/ritsem/cache/ritsem.jsa");
+        .containsPattern("/opt/ritsem/cache/ritsem\\.(jsa|aot)");
     containers.exec("single", "ritsem topics --create --topic orders");
     produce("single", "", "hello");
     stopGracefully("single");

@@ -25,14 +25,17 @@ class ClassArchivesTest {
       #!/usr/bin/env bash
       test=${0%/java/bin/java}
       case "$*" in
-      *-Xshare:dump* | *-XX:ArchiveClassesAtExit=*)
+      *-Xshare:dump* | *-XX:AOTMode=create*)
         echo begin >> "$test/dumps"
         until [ -e "$test/release" ]; do sleep 0.05; done
         for option in "$@"; do
-          case $option in -XX:SharedArchiveFile=* | -XX:ArchiveClassesAtExit=*) echo classes > "${option#*=}" ;; esac
+          case $option in -XX:SharedArchiveFile=* | -XX:AOTCache=*) echo classes > "${option#*=}" ;; esac
         done
         echo end >> "$test/dumps" ;;
-      *-XX:DumpLoadedClassList=*) ;;
+      *-XX:DumpLoadedClassList=* | *-XX:AOTMode=record*)
+        for option in "$@"; do
+          case $option in -XX:DumpLoadedClassList=*) echo java/lang/Object > "${option#*=}" ;; esac
+        done ;;
       *) echo "$*" >> "$test/commands" ;;
       esac
       """;
@@ -82,6 +85,20 @@ class ClassArchivesTest {
             second -> assertThat(second).doesNotContain("SharedArchiveFile"),
             third -> assertThat(third).contains("SharedArchiveFile=" + archive));
     assertThat(lines("dumps")).as("one at a time").containsExactly("begin", "end");
+  }
+
+  @Test
+  void onJava25OnlyNodesHaveAnAotCache() throws Exception {
+    Files.writeString(test.resolve("java/release"), "JAVA_VERSION=\"25.0.3\"\n");
+    Files.writeString(test.resolve("release"), "");
+    run("warm-up");
+    run("start");
+    run("topics", "--list");
+
+    assertThat(lines("commands"))
+        .satisfiesExactly(
+            node -> assertThat(node).contains("AOTCache=" + archive.resolveSibling("ritsem.aot")),
+            tool -> assertThat(tool).contains("SharedArchiveFile=" + archive));
   }
 
   @Test

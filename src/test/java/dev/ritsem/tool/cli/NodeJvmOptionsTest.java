@@ -107,6 +107,25 @@ class NodeJvmOptionsTest {
     assertThat(start("RITSEM_HEAP_OPTS", "-Xmx8g")).contains("-XX:+ExplicitGCInvokesConcurrent");
   }
 
+  /** A JVM refuses options that it does not know yet, and warns of those that it has dropped. */
+  @ParameterizedTest
+  @CsvSource({
+    "17.0.15, PerfDataSamplingInterval, UseCompactObjectHeaders",
+    "25, UseCompactObjectHeaders, PerfDataSamplingInterval",
+    "25.0.3, UseCompactObjectHeaders, PerfDataSamplingInterval"
+  })
+  void theOptionsDependOnTheVersionOfJava(String version, String known, String unknown)
+      throws Exception {
+    Files.writeString(installed.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    Path links = Files.createDirectory(installed.resolve("links"));
+    Files.createSymbolicLink(links.resolve("java"), installed.resolve("bin/java"));
+    Map<String, String> onPath =
+        Map.of("JAVA_HOME", "", "PATH", links + ":" + System.getenv("PATH"));
+
+    assertThat(start(Map.of())).contains(known).doesNotContain(unknown);
+    assertThat(start(onPath)).contains(known).doesNotContain(unknown);
+  }
+
   /** A JVM refuses to start with two. */
   @ParameterizedTest
   @CsvSource({"RITSEM_HEAP_OPTS", "RITSEM_NODE_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})

@@ -133,6 +133,9 @@ final class KafkaProgram {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 HEAP,
                 "-XX:+ExitOnOutOfMemoryError",
+                // As in the launcher. A warning of the JVM would hide the log from lastWords.
+                "--enable-native-access=ALL-UNNAMED",
+                "-Dsun.misc.unsafe.memory.access=allow",
                 "-Djava.awt.headless=true",
                 "-Dlog4j2.configurationFile=" + logging,
                 "-Dritsem.log=" + log()));

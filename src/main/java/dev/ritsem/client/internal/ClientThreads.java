@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
  * first stream, and end with the actor system.
  */
 public final class ClientThreads implements Extension {
-  private static final int THREADS_MAX = 2;
   private static final Duration SHUTDOWN = Duration.ofSeconds(2);
 
   private final EventLoops eventLoops;
@@ -23,8 +22,7 @@ public final class ClientThreads implements Extension {
     // Every client starts here.
     AkkaVersion.require("Ritsem", "2.6.21");
     KafkaClients.requireSupported();
-    this.eventLoops =
-        EventLoops.ofClients(Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()));
+    this.eventLoops = EventLoops.ofApplication();
     system.registerOnTermination(
         () ->
             eventLoops

@@ -107,6 +107,18 @@ public final class EventLoops {
     return (int) Math.max(1, Math.min(cores / 2, bytes / BATCH_BYTES_OF_A_LOOP));
   }
 
+  /** Loops for all clients of an application. */
+  public static EventLoops ofApplication() {
+    return ofClients(
+        applicationCount(
+            Runtime.getRuntime().availableProcessors(), OperationLimit.ORDINARY_BATCHES.bytes()));
+  }
+
+  /** Two, or half as many as a node would have, because the application needs cores too. */
+  static int applicationCount(int cores, long bytes) {
+    return Math.max(Math.min(2, cores), usualCount(cores, bytes) / 2);
+  }
+
   /** Loops for clients. Their threads do not keep the JVM alive. */
   public static EventLoops ofClients(int count) {
     return new EventLoops(count, "ritsem-client", true);

@@ -30,6 +30,14 @@ class EventLoopsTest {
     assertThat(EventLoops.usualCount(1, 1)).isOne();
   }
 
+  @Test
+  void anApplicationHasTwoLoopsUnlessItsMachineAndItsHeapAreLarge() {
+    assertThat(EventLoops.applicationCount(1, 128 << 20)).isOne();
+    assertThat(EventLoops.applicationCount(2, 128 << 20)).isEqualTo(2);
+    assertThat(EventLoops.applicationCount(32, 16 << 20)).isEqualTo(2);
+    assertThat(EventLoops.applicationCount(32, 128 << 20)).isEqualTo(8);
+  }
+
   /** Otherwise the port of a node that was killed stays open as long as the process. */
   @Test
   void socketsAreClosedAlthoughTheLoopIsBusyWhenItHasToEnd() throws Exception {

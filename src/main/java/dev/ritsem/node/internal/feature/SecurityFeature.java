@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Authentication of clients, and the users whose passwords the cluster keeps. */
 public final class SecurityFeature implements Feature {
   /** Logins whose credentials are checked at the same time; others wait. */
-  private static final int CHECKS_MAX = 4;
+  private static final int CHECKS_MAX = Math.max(4, Runtime.getRuntime().availableProcessors() / 4);
 
   @Override
   public List<SettingsCatalogue.Section> settings() {

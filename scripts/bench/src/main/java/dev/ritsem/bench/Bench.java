@@ -18,7 +18,7 @@ import java.util.Map;
  */
 public final class Bench {
   private static final String USAGE =
-      "scenarios: produce consume e2e small rawproduce startup failover wide nodes topics groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
+      "scenarios: produce consume e2e small rawproduce startup failover wide nodes topics heap groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
   private static final int READY_LIMIT_S = 60;
 
   private Bench() {}
@@ -105,6 +105,7 @@ public final class Bench {
       case "wide" -> WideTopicScenario.run(parameters, measurement);
       case "nodes" -> ManyNodesScenario.run(parameters, measurement);
       case "topics" -> ManyTopicsScenario.run(parameters, measurement);
+      case "heap" -> LargeHeapScenario.run(parameters, measurement);
       case "groups" -> GroupsScenario.run(parameters, measurement);
       case "commits" -> CommitsScenario.run(parameters, measurement);
       case "transactions" -> TransactionsScenario.run(parameters, measurement);
@@ -165,6 +166,9 @@ public final class Bench {
             "create_s",
             "created_heap_mb",
             "created_idle_cpu_cores",
+            "live_heap_mb",
+            "pause_max_ms",
+            "lost_leaderships",
             "form_stable_s",
             "join_stable_s",
             "leave_stable_s",

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,14 @@ final class MeasuredProcess {
     } catch (IOException exited) {
       // The thread exited after it was listed.
     }
+  }
+
+  static List<String> pids() throws IOException {
+    List<String> pids = new ArrayList<>();
+    for (String file : pidFiles()) {
+      pids.add(process(file).getFileName().toString());
+    }
+    return pids;
   }
 
   private static String[] pidFiles() {
@@ -160,12 +169,13 @@ final class MeasuredProcess {
     return count;
   }
 
-  /** Without arrays of int, with which the collector fills gaps. */
+  /** Without what the collector fills gaps with: on Java 17, arrays of int. */
   private static long heapBytes(String histogram) {
     return histogram
         .lines()
         .map(line -> line.strip().split("\\s+"))
         .filter(row -> row.length >= 4 && row[0].endsWith(":") && !row[3].equals("[I"))
+        .filter(row -> !row[3].contains("jdk.internal.vm.Filler"))
         .mapToLong(row -> Long.parseLong(row[2]))
         .sum();
   }

@@ -80,11 +80,17 @@ final class WireBytes {
 
   /** An uncompressed batch of that many copies of the value, of no producer. */
   static byte[] batch(byte[] value, int count) {
+    return batch(value, count, -1, -1);
+  }
+
+  /** The same of an idempotent producer in its first epoch. */
+  static byte[] batch(byte[] value, int count, long producerId, int sequence) {
     ByteBuffer out = ByteBuffer.allocate(128 + count * (value.length + 24));
     long now = System.currentTimeMillis();
     out.putLong(0).putInt(0).putInt(-1).put((byte) 2).putInt(0).putShort((short) 0);
     out.putInt(count - 1).putLong(now).putLong(now);
-    out.putLong(-1).putShort((short) -1).putInt(-1).putInt(count);
+    out.putLong(producerId).putShort((short) (producerId < 0 ? -1 : 0));
+    out.putInt(sequence).putInt(count);
     ByteBuffer record = ByteBuffer.allocate(value.length + 32);
     for (int i = 0; i < count; i++) {
       record.clear().put((byte) 0);

@@ -60,8 +60,8 @@ final class WireClient implements Closeable {
     }
   }
 
-  /** One partition: its leader, and how many replicas of it are in sync. */
-  record Partition(int leader, int inSync) {}
+  /** One partition: its leader and leader epoch, and how many replicas of it are in sync. */
+  record Partition(int leader, int leaderEpoch, int inSync) {}
 
   /** The brokers by id, and the partitions of the topic that was asked for by index. */
   record Metadata(Map<Integer, InetSocketAddress> brokers, Map<Integer, Partition> partitions) {
@@ -131,12 +131,12 @@ final class WireClient implements Closeable {
     reply.getShort();
     int index = reply.getInt();
     int leader = reply.getInt();
-    reply.getInt();
+    int leaderEpoch = reply.getInt();
     skipInts(reply);
     int inSync = skipInts(reply);
     skipInts(reply);
     skipTags(reply);
-    metadata.partitions.put(index, new Partition(leader, inSync));
+    metadata.partitions.put(index, new Partition(leader, leaderEpoch, inSync));
   }
 
   private static int skipInts(ByteBuffer reply) {

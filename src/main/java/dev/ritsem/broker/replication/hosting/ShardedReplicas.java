@@ -1,9 +1,11 @@
 package dev.ritsem.broker.replication.hosting;
 
 import akka.actor.ActorRef;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.RecipientRef;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.MemberStatus;
 import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import akka.cluster.sharding.typed.ClusterShardingSettings;
@@ -16,8 +18,10 @@ import akka.cluster.typed.Cluster;
 import akka.dispatch.Futures;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.replication.replica.ReplicaEntity;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
@@ -35,23 +39,42 @@ final class ShardedReplicas extends ReplicaHost {
   @Override
   Function<String, RecipientRef<ReplicaEntity.Command>> start(
       ActorContext<?> supervisor, BrokerId self, Factory replicas) {
-    ClusterSharding sharding = ClusterSharding.get(supervisor.getSystem());
+    ActorSystem<?> system = supervisor.getSystem();
+    ClusterSharding sharding = ClusterSharding.get(system);
+    AtomicBoolean isPlaced = new AtomicBoolean();
     sharding.init(
         Entity.of(
                 KEY,
-                entity ->
-                    replicas.of(
-                        entity.getEntityId(),
-                        actor -> entity.getShard().tell(new ClusterSharding.Passivate<>(actor))))
+                entity -> {
+                  if (!isPlaced.getAndSet(true)) {
+                    ignoreMembership(system);
+                  }
+                  return replicas.of(
+                      entity.getEntityId(),
+                      actor -> entity.getShard().tell(new ClusterSharding.Passivate<>(actor)));
+                })
             .withRole(role(self))
             .withSettings(
-                ClusterShardingSettings.create(supervisor.getSystem())
+                ClusterShardingSettings.create(system)
                     .withRememberEntities(false)
                     .withNoPassivationStrategy())
             .withStopMessage(new ReplicaEntity.Stop())
             .withMessageExtractor(new OneShard(self.toString()))
             .withAllocationStrategy(new AtTheRequester()));
     return entityId -> sharding.entityRefFor(KEY, entityId);
+  }
+
+  /**
+   * When their member is downed, the region and its coordinator stop the entities at once, so that
+   * these can start elsewhere. Replicas cannot, and would lose the clean shutdown that keeps them
+   * eligible leaders. Once the only shard is placed, neither actor needs news of members.
+   */
+  private static void ignoreMembership(ActorSystem<?> system) {
+    String region = system.address() + "/system/sharding/" + KEY.name();
+    for (String path : List.of(region, region + "Coordinator")) {
+      akka.cluster.Cluster.get(system)
+          .unsubscribe(Adapter.toClassic(ActorRefResolver.get(system).resolveActorRef(path)));
+    }
   }
 
   @Override

@@ -118,6 +118,7 @@ final class ReplicationTestNode implements AutoCloseable {
               akka.remote.artery.canonical.hostname = 127.0.0.1
               akka.remote.artery.canonical.port = 0
               akka.cluster.roles = ["%s"]
+              akka.cluster.run-coordinated-shutdown-when-down = off
               akka.coordinated-shutdown.default-phase-timeout = 1 s
               akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 1 s
               akka.coordinated-shutdown.phases.cluster-exiting.timeout = 1 s

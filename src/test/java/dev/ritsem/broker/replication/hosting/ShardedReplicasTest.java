@@ -11,6 +11,7 @@ import akka.cluster.sharding.typed.ClusterShardingQuery;
 import akka.cluster.sharding.typed.GetShardRegionState;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
 import akka.cluster.typed.Join;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
@@ -138,6 +139,23 @@ class ShardedReplicasTest {
     }
   }
 
+  /** Otherwise the controller takes it for crashed, and does not elect it as an eligible leader. */
+  @Test
+  void aDownedNodeClosesItsLogsCleanly() {
+    try (ReplicationTestNode node = start(FIRST, Settings.defaults())) {
+      join(node, node);
+      node.publish(TOPIC);
+      node.leader("topic", 0).append(Batches.allReplicas("a"), answers);
+      assertThat(answers.next().isStored()).isTrue();
+
+      Cluster cluster = Cluster.get(node.system());
+      cluster.manager().tell(new Down(cluster.selfMember().address()));
+      Patience.await("the node is shut out", cluster::isTerminated);
+    }
+
+    assertThat(home.resolve("node-1").resolve("data").resolve(".kafka_cleanshutdown")).exists();
+  }
+
   private static List<String> entities(ReplicationTestNode node) {
     CurrentShardRegionState state =
         AskPattern.<ClusterShardingQuery, CurrentShardRegionState>ask(
@@ -151,8 +169,12 @@ class ShardedReplicasTest {
   }
 
   private ReplicationTestNode start(BrokerId id) {
+    return start(id, QUICKLY_IDLE);
+  }
+
+  private ReplicationTestNode start(BrokerId id, Settings settings) {
     return ReplicationTestNode.member(
-        ReplicationTestNode.Member.sharded(id, QUICKLY_IDLE),
+        ReplicationTestNode.Member.sharded(id, settings),
         FORMATTED,
         home.resolve("node-" + id),
         new ManualClock(1_700_000_000_000L));

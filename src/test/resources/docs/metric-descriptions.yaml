@@ -6,7 +6,7 @@ kafka.cluster:type=Partition:
   InSyncReplicasCount: Number of in-sync replicas. Followers report 0.
   LastStableOffsetLag: Number of offsets between the last stable offset and the high watermark.
   ReplicasCount: Number of assigned replicas. Followers report 0.
-  UnderMinIsr: 1 if this node is the leader and the ISR is below its minimum size, otherwise 0.
+  UnderMinIsr: 1 if this node is the leader and the ISR is below its minimum size or spans too few racks, otherwise 0.
   UnderReplicated: 1 if this node is the leader and a replica is out of sync, otherwise 0.
 
 kafka.controller:type=ControllerStats:
@@ -168,7 +168,7 @@ kafka.server:type=ReplicaManager:
   PartitionsWithLateTransactionsCount:
     Number of partitions led by this node that a [late transaction](#differences-from-kafka) blocks.
   ReassigningPartitions: Number of partitions led by this node that are being reassigned.
-  UnderMinIsrPartitionCount: Number of partitions led by this node whose ISR is below its minimum size.
+  UnderMinIsrPartitionCount: Number of partitions led by this node whose ISR is below its minimum size or spans too few racks.
   UnderReplicatedPartitions: Number of partitions led by this node that have an out-of-sync replica.
 
 kafka.server:type=ShareGroupMetrics:

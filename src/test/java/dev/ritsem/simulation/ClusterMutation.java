@@ -49,6 +49,11 @@ class ClusterMutation {
   /** The cluster has formed, and the faults begin. */
   void formed(Cluster cluster) {}
 
+  /** The rack of a broker; null for none. */
+  @Nullable String rack(BrokerId broker) {
+    return null;
+  }
+
   /** For how long the faults last. */
   long faultsMs() {
     return Simulation.FAULTS_MS;

@@ -95,7 +95,7 @@ final class SimulatedBroker {
             Cluster.CLUSTER_ID,
             cluster.ids().nextUuid(),
             List.of(new Endpoint(FrontEnd.LISTENER, "PLAINTEXT", "localhost", 9092)),
-            null,
+            cluster.mutation().rack(machine.id()),
             RegisteredLogDir.of(locked.paths(), directories, settings),
             locked.previousBrokerEpoch(directories),
             locked.clusterId().isEmpty(),

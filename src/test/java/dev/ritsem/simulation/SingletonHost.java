@@ -125,7 +125,7 @@ final class SingletonHost {
         liveness ->
             MetadataSubjects.control(
                     controller,
-                    ClusterFixture.configRules(new LogConfigRules(Settings::defaults, any -> true)),
+                    ClusterFixture.configRules(new LogConfigRules(() -> settings, any -> true)),
                     liveness,
                     new MutationQuotas(settings, machine.clock()),
                     ClockAndRandomness.of(machine.clock(), cluster.random()))

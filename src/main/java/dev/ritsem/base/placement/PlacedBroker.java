@@ -47,6 +47,10 @@ public final class PlacedBroker {
     return broker.active();
   }
 
+  int rack() {
+    return rack;
+  }
+
   boolean sharesRackWith(PlacedBroker other) {
     return rack == other.rack;
   }

@@ -84,6 +84,11 @@ public final class PlacedPartition {
     return neighbours;
   }
 
+  /** How many racks the replicas are in. */
+  public int racks() {
+    return (int) replicas.stream().mapToInt(PlacedBroker::rack).distinct().count();
+  }
+
   /** Whether the replicas stay as evenly spread over racks if one of them moves to a broker. */
   public boolean keepsRacks(int position, PlacedBroker to) {
     return rackNeighbours(position, to) <= rackNeighbours(position, replica(position));

@@ -113,7 +113,9 @@ public final class ReplicaMetrics implements MetricsSource {
     }
 
     boolean isUnderMinIsr() {
-      return registration != null && leads && spareReplicas(registration) < 0;
+      return registration != null
+          && leads
+          && (registration.lacksRacks() || spareReplicas(registration) < 0);
     }
 
     boolean hasLostRecords() {
@@ -123,7 +125,10 @@ public final class ReplicaMetrics implements MetricsSource {
     }
 
     boolean isAtMinIsr() {
-      return registration != null && leads && spareReplicas(registration) == 0;
+      return registration != null
+          && leads
+          && !registration.lacksRacks()
+          && spareReplicas(registration) == 0;
     }
 
     /** A value of the log; there is none while the replica is offline. */

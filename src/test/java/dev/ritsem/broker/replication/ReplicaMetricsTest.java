@@ -111,6 +111,40 @@ class ReplicaMetricsTest {
     assertThat(lateTransactions()).isZero();
   }
 
+  @Test
+  void aPartitionThatLacksRacksIsUnderItsMinimum() throws Exception {
+    BrokerId self = new BrokerId(1);
+    TopicId id = new TopicId(1, 1);
+    List<BrokerId> alone = List.of(self);
+    PartitionRegistration lacking =
+        new PartitionRegistration(
+            alone,
+            alone,
+            List.of(),
+            /* lacksRacks= */ true,
+            null,
+            List.of(),
+            List.of(),
+            self,
+            0,
+            0,
+            List.of());
+    images.publish(
+        ClusterImage.EMPTY.apply(
+            new TopicEvent.TopicCreated(new TopicImage("orders", id, List.of(lacking), Map.of()))));
+    partitions =
+        List.of(led(new TopicIdPartition(id, "orders", 0), () -> log(new AtomicLong(END))));
+    sample();
+
+    assertThat(replicaManager("UnderMinIsrPartitionCount")).isOne();
+    assertThat(replicaManager("AtMinIsrPartitionCount")).isZero();
+  }
+
+  private long replicaManager(String name) throws Exception {
+    ObjectName bean = new ObjectName("kafka.server:type=ReplicaManager,name=" + name);
+    return ((Number) server.getAttribute(bean, "Value")).longValue();
+  }
+
   /** A view keeps the segments of its moment, also those that are deleted since. */
   @Test
   void noViewOfALogIsKeptBetweenReadings() throws Exception {

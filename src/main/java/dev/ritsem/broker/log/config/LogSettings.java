@@ -396,6 +396,18 @@ public final class LogSettings {
                   + " of replicas.")
           .addTo(DECLARED);
 
+  public static final Setting<Integer> MIN_INSYNC_RACKS =
+      Setting.ofInt("ritsem.min.insync.racks", 1)
+          .dynamic()
+          .atLeast(1)
+          .unit("racks")
+          .documentation(
+              "Minimum number of racks that the in-sync replicas must span for a write with acks=all,"
+                  + " limited to the number of replicas. With 2, acknowledged records survive the loss"
+                  + " of a rack. Brokers without broker.rack do not count. The controller applies its"
+                  + " own default, so use the same value on all nodes.")
+          .addTo(DECLARED);
+
   static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       Setting.ofBoolean("unclean.leader.election.enable", false)
           .dynamic()

@@ -219,6 +219,10 @@ public final class TopicSettings {
       TopicSetting.like(LogSettings.FLUSH_BEFORE_ACK, LogSettings.FLUSH_BEFORE_ACK.name());
 
   /** A setting of Ritsem only. */
+  public static final TopicSetting<Integer> MIN_INSYNC_RACKS =
+      TopicSetting.like(LogSettings.MIN_INSYNC_RACKS, LogSettings.MIN_INSYNC_RACKS.name());
+
+  /** A setting of Ritsem only. */
   public static final TopicSetting<String> MANAGED_BY =
       TopicSetting.of(Setting.ofString("ritsem.managed.by"), "")
           .documentation(
@@ -300,6 +304,7 @@ public final class TopicSettings {
           KEY_INDEX,
           KEY_SCHEMA_VALIDATION,
           MANAGED_BY,
+          MIN_INSYNC_RACKS,
           RECORD_TTL_MS,
           VALUE_SCHEMA_VALIDATION,
           SEGMENT_BYTES,

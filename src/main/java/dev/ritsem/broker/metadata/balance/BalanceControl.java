@@ -179,8 +179,12 @@ public final class BalanceControl implements SubjectControl {
   private List<MetadataEvent> cancel(ClusterImage image, List<TopicPartition> partitions) {
     List<NewReassignment> wanted = new ArrayList<>();
     for (TopicPartition partition : partitions) {
+      TopicImage topic = TopicsImage.of(image).find(partition.topic());
       PartitionRegistration moving = TopicsImage.of(image).partition(partition);
-      List<BrokerId> replicas = moving == null ? null : MoveCancellation.replicas(moving);
+      List<BrokerId> replicas =
+          topic == null || moving == null
+              ? null
+              : MoveCancellation.replicas(moving, topics.racks(image, topic));
       wanted.add(
           new NewReassignment(
               partition,

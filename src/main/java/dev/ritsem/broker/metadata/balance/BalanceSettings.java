@@ -3,6 +3,7 @@ package dev.ritsem.broker.metadata.balance;
 import dev.ritsem.base.LetterCase;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.broker.log.config.LogSettings;
 import java.time.Duration;
 import java.util.List;
 
@@ -12,9 +13,10 @@ import java.util.List;
  * @param lostAfter how long a node may be down before others get its replicas
  * @param bytesPerSecond that a node sends, and receives, for moves of the balancer
  * @param excludedTopics see {@link #EXCLUDED_TOPICS}
+ * @param minRacks the brokers' default of ritsem.min.insync.racks
  */
 public record BalanceSettings(
-    Mode mode, Duration lostAfter, long bytesPerSecond, List<String> excludedTopics) {
+    Mode mode, Duration lostAfter, long bytesPerSecond, List<String> excludedTopics, int minRacks) {
   /** What the balancer does by itself. */
   public enum Mode {
     OFF,
@@ -98,6 +100,7 @@ public record BalanceSettings(
         Mode.valueOf(LetterCase.upper(settings.get(BALANCE))),
         Duration.ofMillis(settings.get(LOST_NODE_MS)),
         settings.get(BYTES_PER_SECOND),
-        settings.get(EXCLUDED_TOPICS));
+        settings.get(EXCLUDED_TOPICS),
+        settings.get(LogSettings.MIN_INSYNC_RACKS));
   }
 }

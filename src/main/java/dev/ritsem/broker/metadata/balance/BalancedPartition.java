@@ -9,6 +9,7 @@ import java.util.List;
  *
  * @param replicas the preferred leader first
  * @param inSync those of them that are in sync
+ * @param minRacks its topic's ritsem.min.insync.racks
  * @param bytes on the disk of each replica
  * @param bytesIn written per second
  * @param bytesOut read by clients per second
@@ -17,6 +18,7 @@ public record BalancedPartition(
     TopicPartition id,
     List<BrokerId> replicas,
     List<BrokerId> inSync,
+    int minRacks,
     Motion motion,
     long bytes,
     double bytesIn,
@@ -35,5 +37,17 @@ public record BalancedPartition(
   public BalancedPartition {
     replicas = List.copyOf(replicas);
     inSync = List.copyOf(inSync);
+  }
+
+  /** One that may be in any racks. */
+  public BalancedPartition(
+      TopicPartition id,
+      List<BrokerId> replicas,
+      List<BrokerId> inSync,
+      Motion motion,
+      long bytes,
+      double bytesIn,
+      double bytesOut) {
+    this(id, replicas, inSync, /* minRacks= */ 1, motion, bytes, bytesIn, bytesOut);
   }
 }

@@ -13,9 +13,11 @@ import dev.ritsem.broker.metadata.balance.BalancerStep.Wait;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.InSyncRacks;
 import dev.ritsem.broker.metadata.topic.NewReassignment;
 import dev.ritsem.broker.metadata.topic.PartitionRef;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.calls.BalancePlan;
 import dev.ritsem.wire.calls.BalancePlan.PlannedMove;
@@ -119,7 +121,7 @@ public final class BalancerCore {
   public BalancerStep next(ClusterImage image, BalanceSettings settings, long nowMs) {
     BalanceImage state = BalanceImage.of(image);
     ClusterView view = new ClusterView(image, times, settings.lostAfter(), nowMs);
-    List<TopicPartition> failed = failed(image, state, nowMs);
+    List<TopicPartition> failed = failed(image, state, settings, nowMs);
     if (!failed.isEmpty() || state.moving().stream().anyMatch(one -> !isMoving(image, one))) {
       return new Advance(new AdvanceBalance(state, List.of(), failed, state.settled(), false));
     }
@@ -151,15 +153,19 @@ public final class BalancerCore {
   }
 
   /** Moves whose target is gone, and that a cancellation changes. */
-  private List<TopicPartition> failed(ClusterImage image, BalanceImage state, long nowMs) {
+  private List<TopicPartition> failed(
+      ClusterImage image, BalanceImage state, BalanceSettings settings, long nowMs) {
     List<PartitionRef> failed =
         state.moving().stream()
             .filter(
                 ref -> {
+                  TopicImage topic = TopicsImage.of(image).find(ref.topicId());
                   PartitionRegistration known = BalanceControl.find(image, ref);
-                  return known != null
+                  return topic != null
+                      && known != null
                       && lacksTarget(image, known, nowMs)
-                      && MoveCancellation.changes(known);
+                      && MoveCancellation.changes(
+                          known, InSyncRacks.of(image, topic.configs(), settings.minRacks()));
                 })
             .toList();
     return BalanceControl.partitions(image, failed);
@@ -376,7 +382,7 @@ public final class BalancerCore {
     ClusterView view = new ClusterView(image, times, settings.lostAfter(), nowMs);
     return planner.plan(
         view.brokers(loads),
-        ClusterView.partitions(image, loads, one -> motion(one, settings)),
+        ClusterView.partitions(image, loads, settings.minRacks(), one -> motion(one, settings)),
         scope);
   }
 

@@ -8,6 +8,7 @@ import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.config.CordonedLogDirs;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.InSyncRacks;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -113,13 +114,18 @@ final class ClusterView {
   }
 
   /**
+   * @param minRacks for topics that do not set ritsem.min.insync.racks
    * @param motions of the partitions that are not being copied
    */
   static List<BalancedPartition> partitions(
-      ClusterImage image, MeasuredLoads loads, Function<TopicPartition, Motion> motions) {
+      ClusterImage image,
+      MeasuredLoads loads,
+      int minRacks,
+      Function<TopicPartition, Motion> motions) {
     List<BalancedPartition> partitions = new ArrayList<>();
     for (TopicImage topic : TopicsImage.of(image).all()) {
 
+      int racks = InSyncRacks.of(image, topic.configs(), minRacks).minimum();
       for (int number = 0; number < topic.partitions().size(); number++) {
         TopicPartition id = new TopicPartition(topic.name(), number);
         PartitionRegistration one = topic.partitions().get(number);
@@ -130,6 +136,7 @@ final class ClusterView {
                 id,
                 one.replicas(),
                 one.isr(),
+                racks,
                 one.reassigning() ? Motion.MOVING : motions.apply(id),
                 loads.bytes().getOrDefault(id, 0L),
                 traffic.in(),

@@ -56,6 +56,7 @@ public final class HotPartitions {
             ClusterView.partitions(
                 image,
                 new MeasuredLoads(Map.of(), Map.of(), traffic, Map.of()),
+                /* minRacks= */ 1,
                 one -> BalancedPartition.Motion.STEADY),
             BrokersImage.of(image).active().size(),
             busyBytes);

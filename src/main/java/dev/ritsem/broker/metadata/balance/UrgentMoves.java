@@ -45,12 +45,31 @@ final class UrgentMoves {
       } else {
         draft.addObstacle(fixed);
       }
+    } else if (needsAllRacks(partition)) {
+      moveWithinRacks(partition, position, cause);
     } else if (!move(partition, position, partition.size(), cause)) {
       draft.addBlocked(
           new Obstacle(
               draft.present(partition).id().toString(),
               "all eligible nodes already host one of its replicas or lack disk space",
               "add a node: 'ritsem join'"));
+    }
+  }
+
+  private boolean needsAllRacks(PlacedPartition partition) {
+    int needed = Math.min(draft.present(partition).minRacks(), partition.size());
+    return needed > 1 && partition.racks() <= needed;
+  }
+
+  private void moveWithinRacks(PlacedPartition partition, int position, Cause cause) {
+    int neighbours = partition.rackNeighbours(position, partition.replica(position));
+    if (!move(partition, position, neighbours, cause)) {
+      draft.addBlocked(
+          new Obstacle(
+              draft.present(partition).id().toString(),
+              "ritsem.min.insync.racks keeps its replicas spread over racks, and no node there can take one",
+              "add a node to the rack of node %s: 'ritsem join', or lower that config"
+                  .formatted(partition.replica(position).id())));
     }
   }
 

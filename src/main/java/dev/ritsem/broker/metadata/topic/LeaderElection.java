@@ -51,6 +51,10 @@ final class LeaderElection {
     return inForce(image, topic, TopicSettings.MIN_INSYNC_REPLICAS);
   }
 
+  InSyncRacks racks(ClusterImage image, TopicImage topic) {
+    return InSyncRacks.of(image, topic.configs(), rules);
+  }
+
   private <T> T inForce(ClusterImage image, TopicImage topic, TopicSetting<T> setting) {
     String own = topic.configs().get(setting.name());
     String text = own == null ? rules.brokerValue(image, setting.name()) : own;
@@ -60,7 +64,8 @@ final class LeaderElection {
   /** Begins the next registration of a partition, by the configs of its topic. */
   NextPartitionRegistration next(
       ClusterImage image, TopicImage topic, PartitionRegistration before) {
-    return new NextPartitionRegistration(image, before, minInSyncReplicas(image, topic))
+    return new NextPartitionRegistration(
+            image, before, minInSyncReplicas(image, topic), racks(image, topic))
         .uncleanAllowed(uncleanAllowed(image, topic));
   }
 
@@ -87,13 +92,20 @@ final class LeaderElection {
                 : Optional.empty());
   }
 
-  /** Returns the changes for partitions whose ISR is large enough for a lowered minimum. */
-  List<PartitionChange> afterLowerMinimum(ClusterImage image) {
+  /**
+   * Returns the changes for partitions whose ISR is large enough for a lowered minimum, or has been
+   * judged by another minimum of racks.
+   */
+  List<PartitionChange> afterChangedMinimum(ClusterImage image) {
+    int racksDefault = InSyncRacks.brokerDefault(image, rules);
     return changes(
         image,
         (topic, before) ->
-            !before.eligibleLeaders().isEmpty()
-                    && before.isr().size() >= minInSyncReplicas(image, topic)
+            (!before.eligibleLeaders().isEmpty()
+                        && before.isr().size() >= minInSyncReplicas(image, topic))
+                    || before.lacksRacks()
+                        != InSyncRacks.of(image, topic.configs(), racksDefault)
+                            .areTooFew(before.isr(), before.replicas())
                 ? next(image, topic, before).decide()
                 : Optional.empty());
   }

@@ -30,19 +30,20 @@ import org.jspecify.annotations.Nullable;
  *       replicas have are lost.
  *   <li>A reassignment completes when all added replicas are in sync, or all remaining ones if
  *       these are fewer than before, and a remaining replica can lead. It removes replicas only
- *       when all in-sync replicas have read their logs and found them equal. It waits while
- *       replicas differ without a majority.
+ *       when all in-sync replicas have read their logs and found them equal, and those that remain
+ *       span enough racks. It waits while replicas differ without a majority.
  *   <li>The leader is kept if possible. Otherwise the first in-sync replica that can lead is
  *       elected. A broker that is demoted or in controlled shutdown still leads if no other replica
  *       can.
- *   <li>While the ISR is smaller than {@code min.insync.replicas}, the replicas that leave it are
- *       eligible leaders (KIP-966).
+ *   <li>While the ISR is smaller than {@code min.insync.replicas}, or spans fewer racks than {@code
+ *       ritsem.min.insync.racks}, the replicas that leave it are eligible leaders (KIP-966).
  * </ol>
  */
 final class NextPartitionRegistration {
   private final ClusterImage image;
   private final PartitionRegistration before;
   private final int minInSyncReplicas;
+  private final InSyncRacks racks;
   private List<BrokerId> replicas;
   private List<BrokerId> isr;
 
@@ -74,8 +75,10 @@ final class NextPartitionRegistration {
    * @param minInSyncReplicas of the topic
    */
   NextPartitionRegistration(
-      ClusterImage image, PartitionRegistration before, int minInSyncReplicas) {
-    this.minInSyncReplicas = minInSyncReplicas;
+      ClusterImage image, PartitionRegistration before, int minInSyncReplicas, InSyncRacks racks) {
+    // Each rack that a commit needs is a replica, too.
+    this.minInSyncReplicas = Math.max(minInSyncReplicas, racks.minimum());
+    this.racks = racks;
     this.image = image;
     this.before = before;
     this.replicas = before.replicas();
@@ -239,11 +242,13 @@ final class NextPartitionRegistration {
       chooseUncleanly(replicas.get(0));
     }
     List<BrokerId> eligible = eligibleLeaders();
+    boolean lacksRacks = racks.areTooFew(isr, replicas);
     PartitionRecovery recovery = recovery();
     boolean same =
         replicas.equals(before.replicas())
             && new HashSet<>(isr).equals(new HashSet<>(before.isr()))
             && eligible.equals(before.eligibleLeaders())
+            && lacksRacks == before.lacksRacks()
             && recovery.equals(before.recovery())
             && adding.equals(before.addingReplicas())
             && removing.equals(before.removingReplicas())
@@ -254,6 +259,7 @@ final class NextPartitionRegistration {
         : Optional.of(
             before
                 .next(replicas, isr, adding, removing, leader)
+                .lackingRacks(lacksRacks)
                 .with(
                     eligible,
                     recovery,
@@ -384,7 +390,7 @@ final class NextPartitionRegistration {
   }
 
   private boolean hasEnoughInSync() {
-    return isr.size() >= requiredInSync();
+    return isr.size() >= requiredInSync() && !racks.areTooFew(isr, replicas);
   }
 
   private int requiredInSync() {
@@ -458,13 +464,16 @@ final class NextPartitionRegistration {
     if (adding.isEmpty() && removing.isEmpty()) {
       return;
     }
+    List<BrokerId> target = only(replicas, replica -> !removing.contains(replica));
     List<BrokerId> staying = only(isr, replica -> !removing.contains(replica));
     if (isr.containsAll(PartitionRegistration.awaitedInIsr(replicas, adding, removing))
-        && (removing.isEmpty() ? !isDisputed() : areProvenEqual())
+        && (removing.isEmpty()
+            ? !isDisputed()
+            : areProvenEqual() && racks.sufficeFor(staying, target))
         && staying.stream().anyMatch(id -> mayLead(id) && isIntact(id))
         && reports.stream()
             .noneMatch(report -> removing.contains(report.broker()) && report.keepsLastCopy())) {
-      replicas = only(replicas, replica -> !removing.contains(replica));
+      replicas = target;
       isr = staying;
       adding = List.of();
       removing = List.of();

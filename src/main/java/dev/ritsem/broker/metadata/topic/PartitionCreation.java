@@ -24,9 +24,11 @@ import java.util.Set;
  * higher than the current one is rejected, because partitions cannot be merged.
  */
 final class PartitionCreation {
+  private final TopicConfigRules configRules;
   private final PartitionPlanner planner;
 
-  PartitionCreation(PartitionPlanner planner) {
+  PartitionCreation(TopicConfigRules configRules, PartitionPlanner planner) {
+    this.configRules = configRules;
     this.planner = planner;
   }
 
@@ -52,7 +54,12 @@ final class PartitionCreation {
           throw RequestLimits.excessive();
         }
         roomLeft -= additional;
-        List<PartitionRegistration> added = plan(image, topic, request, additional);
+        List<PartitionRegistration> added =
+            InSyncRacks.of(image, topic.configs(), configRules)
+                .admit(
+                    topic.name(),
+                    topic.partitions().size(),
+                    plan(image, topic, request, additional));
         PartitionsCreated event =
             EventWrites.checked(
                 new PartitionsCreated(topic.id(), topic.partitions().size(), added));

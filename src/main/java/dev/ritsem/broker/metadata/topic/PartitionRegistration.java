@@ -10,6 +10,7 @@ import dev.ritsem.broker.metadata.image.Stored;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,10 @@ import org.jspecify.annotations.Nullable;
  * @param isr the in-sync replicas; never empty, because the last one stays even while it is
  *     unavailable
  * @param eligibleLeaders replicas that left the ISR when it became smaller than {@code
- *     min.insync.replicas} (KIP-966). They have all committed records, because the leader commits
- *     none while there are some
+ *     min.insync.replicas} (KIP-966), or lost too many racks. They have all committed records,
+ *     because the leader commits none while there are some
+ * @param lacksRacks whether the ISR spans fewer racks than {@code ritsem.min.insync.racks}. The
+ *     leader then commits no records
  * @param storedRecovery see {@link #recovery}; null if it is empty
  * @param addingReplicas replicas added by the reassignment, which completes when they are in sync
  * @param removingReplicas replicas to be removed when the reassignment completes
@@ -44,6 +47,7 @@ public record PartitionRegistration(
     @Stored("r") List<BrokerId> replicas,
     @Stored("i") List<BrokerId> isr,
     @Stored(value = "g", omittedIfEmpty = true) List<BrokerId> eligibleLeaders,
+    @Stored(value = "k", omittedIfEmpty = true) boolean lacksRacks,
     @Stored("s") @Nullable PartitionRecovery storedRecovery,
     @Stored(value = "a", omittedIfEmpty = true) List<BrokerId> addingReplicas,
     @Stored(value = "m", omittedIfEmpty = true) List<BrokerId> removingReplicas,
@@ -52,7 +56,7 @@ public record PartitionRegistration(
     @Stored("p") int partitionEpoch,
     @Stored(value = "o", omittedIfEmpty = true) List<OfflineReplica> offlineReplicas) {
   /** The maximum size of field names, leader and epochs. */
-  private static final int STORED_BYTES_MAX = 59;
+  private static final int STORED_BYTES_MAX = 62;
 
   private static final int OFFLINE_REPLICA_BYTES_MAX = 24;
 
@@ -124,6 +128,7 @@ public record PartitionRegistration(
         replicas,
         isr,
         List.of(),
+        /* lacksRacks= */ false,
         null,
         addingReplicas,
         removingReplicas,
@@ -162,6 +167,7 @@ public record PartitionRegistration(
         nextReplicas,
         nextIsr,
         List.of(),
+        lacksRacks,
         storedRecovery,
         nextAdding,
         nextRemoving,
@@ -188,6 +194,7 @@ public record PartitionRegistration(
         replicas,
         isr,
         eligible,
+        lacksRacks,
         next,
         addingReplicas,
         removingReplicas,
@@ -195,6 +202,24 @@ public record PartitionRegistration(
         leaderEpoch,
         partitionEpoch,
         offline);
+  }
+
+  /** The same registration with another value of {@link #lacksRacks}. */
+  PartitionRegistration lackingRacks(boolean lacks) {
+    return lacks == lacksRacks
+        ? this
+        : new PartitionRegistration(
+            replicas,
+            isr,
+            eligibleLeaders,
+            lacks,
+            storedRecovery,
+            addingReplicas,
+            removingReplicas,
+            leader,
+            leaderEpoch,
+            partitionEpoch,
+            offlineReplicas);
   }
 
   /** What is known about suspect logs, and about an election that compares logs. */
@@ -268,7 +293,9 @@ public record PartitionRegistration(
   /** The replicas that must report before the partition gets a leader, if it compares logs. */
   public List<BrokerId> awaitedReplicas(ClusterImage image) {
     return recovery().comparing()
-        ? new NextPartitionRegistration(image, this, /* minInSyncReplicas= */ 1).silentReplicas()
+        ? new NextPartitionRegistration(
+                image, this, /* minInSyncReplicas= */ 1, InSyncRacks.of(image, Map.of(), 1))
+            .silentReplicas()
         : List.of();
   }
 
@@ -341,6 +368,7 @@ public record PartitionRegistration(
         replicas,
         isr,
         eligibleLeaders,
+        lacksRacks,
         storedRecovery,
         addingReplicas,
         removingReplicas,

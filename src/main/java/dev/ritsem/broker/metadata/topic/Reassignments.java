@@ -94,6 +94,10 @@ final class Reassignments {
       checkFactor(before, brokerIds.size(), factorMayChange);
       target = brokerIds.stream().map(BrokerId::new).toList();
       PartitionPlanner.checkNotCordoned(image, without(target, before.replicas()));
+      election
+          .racks(image, topic)
+          .checkMove(
+              wanted.partition(), without(before.replicas(), before.addingReplicas()), target);
     }
     NextPartitionRegistration next = reassigned(image, topic, before, target, wanted);
     next.decide()
@@ -126,6 +130,13 @@ final class Reassignments {
           "Unable to revert partition assignment for %s:%s because an added replica may have the last good copy of some records."
               .formatted(wanted.partition().topic(), wanted.partition().partition()));
     }
+    if (dropsNeededRack(election.racks(image, topic), before, replicas)) {
+      throw new WireException(
+          ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+          ("Unable to revert partition assignment for %s:%s because committed records would remain in"
+                  + " fewer racks than ritsem.min.insync.racks. Wait until the other replicas are in sync.")
+              .formatted(wanted.partition().topic(), wanted.partition().partition()));
+    }
     return election.next(image, topic, before).withReplicas(replicas, adding, removing);
   }
 
@@ -143,6 +154,13 @@ final class Reassignments {
                     id ->
                         before.isComplete(id)
                             || (recovery.comparing() && recovery.candidates().contains(id))));
+  }
+
+  private static boolean dropsNeededRack(
+      InSyncRacks racks, PartitionRegistration before, List<BrokerId> kept) {
+    return racks.areNeeded(
+        without(before.replicas(), kept).stream().filter(id -> !before.isArriving(id)).toList(),
+        kept.stream().filter(before::isComplete).toList());
   }
 
   private static void checkFactor(

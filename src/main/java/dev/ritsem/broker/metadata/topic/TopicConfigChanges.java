@@ -120,8 +120,17 @@ final class TopicConfigChanges {
     SchemasTopic.checkConfigs(alteration.topic(), after);
     if (topic != null) {
       KeyIndexRules.validateChange(present, after);
+      checkRacks(image, topic, after);
     }
     return KeyIndexRules.complete(alteration.topic(), after);
+  }
+
+  /** Only a higher minimum is checked, so that a topic in too few racks can still be changed. */
+  private void checkRacks(ClusterImage image, TopicImage topic, Map<String, String> after) {
+    InSyncRacks racks = InSyncRacks.of(image, after, rules);
+    if (racks.minimum() > InSyncRacks.of(image, topic.configs(), rules).minimum()) {
+      racks.checkAll(topic.name(), 0, topic.partitions(), ErrorCode.INVALID_CONFIG);
+    }
   }
 
   /** The elements of a list, which may be the broker's; null for other configs. */

@@ -43,7 +43,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   /** Elects leaders for partitions without one, if configs now allow an unclean election. */
   static final String ELECT_LEADERLESS = "elect-leaderless";
 
-  /** Removes eligible leaders after the brokers' default of min.insync.replicas was lowered. */
+  /** Applies changes of the brokers' min.insync.replicas and ritsem.min.insync.racks. */
   static final String FOLLOW_MIN_ISR = "follow-min-isr";
 
   private static final Duration FOLLOW_MIN_ISR_INTERVAL = Duration.ofSeconds(5);
@@ -72,7 +72,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
     this.mutations = mutations;
     this.creation = new TopicCreation(settings, configRules, planner, ids);
     this.deletion = new TopicDeletion(settings);
-    this.partitionCreation = new PartitionCreation(planner);
+    this.partitionCreation = new PartitionCreation(configRules, planner);
     this.configChanges = new TopicConfigChanges(configRules);
     this.election = new LeaderElection(configRules, settings.elections().imbalancePercentage());
     this.isrChanges = new IsrChanges(election);
@@ -135,6 +135,11 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
     return reassignments.alter(image, wanted, /* factorMayChange= */ false).events();
   }
 
+  /** The racks that the partitions of a topic need. */
+  public InSyncRacks racks(ClusterImage image, TopicImage topic) {
+    return election.racks(image, topic);
+  }
+
   /** The changes after which the first replicas lead, as far as they are in sync. */
   public List<MetadataEvent> electPreferred(ClusterImage image, List<TopicPartition> partitions) {
     return election.elect(image, ElectionType.PREFERRED, partitions).events();
@@ -158,7 +163,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
     if (altered.events().isEmpty()) {
       return altered;
     }
-    // The new configs may allow unclean elections, or a smaller ISR.
+    // The new configs may allow unclean elections, or need another ISR.
     List<MetadataEvent> events = new ArrayList<>(altered.events());
     events.addAll(electLeaderless(image.applyAll(events)));
     events.addAll(followMinIsr(image.applyAll(events)));
@@ -220,7 +225,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   }
 
   private List<MetadataEvent> followMinIsr(ClusterImage image) {
-    return PartitionChanges.events(election.afterLowerMinimum(image));
+    return PartitionChanges.events(election.afterChangedMinimum(image));
   }
 
   private List<MetadataEvent> electLeaderless(ClusterImage image) {

@@ -122,7 +122,11 @@ final class TopicCreation {
         SchemasTopic.withDefaults(
             topic.name(), KeyIndexRules.complete(topic.name(), checkConfigs(topic.configs())));
     List<PartitionRegistration> partitions =
-        topic.assignments().isEmpty() ? placed(image, topic) : assigned(image, topic);
+        InSyncRacks.of(image, configs, configRules)
+            .admit(
+                topic.name(),
+                0,
+                topic.assignments().isEmpty() ? placed(image, topic) : assigned(image, topic));
     return new TopicImage(topic.name(), newId(image), partitions, configs);
   }
 

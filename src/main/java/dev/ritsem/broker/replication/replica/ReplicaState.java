@@ -76,6 +76,7 @@ public record ReplicaState(RoleState role, int partitionEpoch, LogManifest log) 
       List<BrokerId> replicas,
       List<BrokerId> isr,
       boolean hasEligibleLeaders,
+      boolean lacksRacks,
       PartitionRecovery recovery) {
     public Assignment {
       replicas = List.copyOf(replicas);
@@ -90,12 +91,14 @@ public record ReplicaState(RoleState role, int partitionEpoch, LogManifest log) 
           registration.replicas(),
           registration.isr(),
           !registration.eligibleLeaders().isEmpty(),
+          registration.lacksRacks(),
           registration.recovery());
     }
 
     /** The same for a leader. */
     LeaderAndIsr leaderAndIsr() {
-      return new LeaderAndIsr(leaderEpoch, partitionEpoch, replicas, isr, hasEligibleLeaders);
+      return new LeaderAndIsr(
+          leaderEpoch, partitionEpoch, replicas, isr, hasEligibleLeaders, lacksRacks);
     }
   }
 }

@@ -13,22 +13,30 @@ import java.util.List;
  * @param isr the in-sync replicas, this broker among them
  * @param hasEligibleLeaders whether the controller may elect replicas outside of the ISR, for the
  *     records that are committed so far
+ * @param lacksRacks whether the ISR spans fewer racks than ritsem.min.insync.racks
  */
 public record LeaderAndIsr(
     LeaderEpoch leaderEpoch,
     int partitionEpoch,
     List<BrokerId> replicas,
     List<BrokerId> isr,
-    boolean hasEligibleLeaders) {
+    boolean hasEligibleLeaders,
+    boolean lacksRacks) {
   public LeaderAndIsr {
     replicas = List.copyOf(replicas);
     isr = List.copyOf(isr);
   }
 
-  /** Without eligible leaders. */
+  /** Without eligible leaders, and in enough racks. */
   public LeaderAndIsr(
       LeaderEpoch leaderEpoch, int partitionEpoch, List<BrokerId> replicas, List<BrokerId> isr) {
-    this(leaderEpoch, partitionEpoch, replicas, isr, /* hasEligibleLeaders= */ false);
+    this(
+        leaderEpoch,
+        partitionEpoch,
+        replicas,
+        isr,
+        /* hasEligibleLeaders= */ false,
+        /* lacksRacks= */ false);
   }
 
   public static LeaderAndIsr of(PartitionRegistration committed) {
@@ -37,6 +45,7 @@ public record LeaderAndIsr(
         committed.partitionEpoch(),
         committed.replicas(),
         committed.isr(),
-        !committed.eligibleLeaders().isEmpty());
+        !committed.eligibleLeaders().isEmpty(),
+        committed.lacksRacks());
   }
 }

@@ -55,6 +55,12 @@ final class LeaderCore<T> {
   /** Whether replicas outside of the ISR can be elected; they would lack what is committed now. */
   private boolean hasEligibleLeaders;
 
+  /**
+   * Whether the committed ISR spans too few racks. The controller decides that with each ISR, so
+   * the two cannot disagree about when records are committed. Proposed members do not count yet.
+   */
+  private boolean lacksRacks;
+
   /** The proposal in flight; null if there is none. */
   private @Nullable Set<BrokerId> proposed;
 
@@ -89,7 +95,8 @@ final class LeaderCore<T> {
 
   /**
    * Never falls; never above {@link #localEnd}. Stays while the ISR is smaller than
-   * min.insync.replicas: consumers must not read what too few replicas have (KIP-966).
+   * min.insync.replicas, or lacks racks: consumers must not read what too few replicas have
+   * (KIP-966).
    */
   private long highWatermark;
 
@@ -133,6 +140,7 @@ final class LeaderCore<T> {
     partitionEpoch = committed.partitionEpoch();
     isr = Set.copyOf(committed.isr());
     hasEligibleLeaders = committed.hasEligibleLeaders();
+    lacksRacks = committed.lacksRacks();
     proposed = start.proposedIsr();
     proposeNotBeforeMs = nowMs;
     epochStart = logEnd;
@@ -166,7 +174,7 @@ final class LeaderCore<T> {
     List<BrokerId> replicas = new ArrayList<>(followers.keySet());
     replicas.add(self);
     return new LeaderAndIsr(
-        leaderEpoch, partitionEpoch, replicas, List.copyOf(isr), hasEligibleLeaders);
+        leaderEpoch, partitionEpoch, replicas, List.copyOf(isr), hasEligibleLeaders, lacksRacks);
   }
 
   long highWatermark() {
@@ -215,7 +223,11 @@ final class LeaderCore<T> {
 
   /** The controller's min.insync.replicas may be higher, or have changed at another moment. */
   boolean lacksReplicas() {
-    return hasEligibleLeaders || isr.size() < requiredInSyncReplicas();
+    return hasEligibleLeaders || lacksRacks || isr.size() < requiredInSyncReplicas();
+  }
+
+  boolean lacksRacks() {
+    return lacksRacks;
   }
 
   /**
@@ -443,6 +455,7 @@ final class LeaderCore<T> {
     partitionEpoch = committed.partitionEpoch();
     isr = Set.copyOf(committed.isr());
     hasEligibleLeaders = committed.hasEligibleLeaders();
+    lacksRacks = committed.lacksRacks();
     proposed = null;
     followersAre(committed, nowMs);
     recount();

@@ -350,23 +350,29 @@ public final class LeaderRole implements ReplicaRole {
   }
 
   private String refusal(ErrorCode error) {
-    int own = core.requiredInSyncReplicas();
-    String required =
-        core.isr().size() < own ? Integer.toString(own) : "higher on the controller's node";
     return switch (error) {
       case NOT_LEADER_OR_FOLLOWER -> "This broker cannot confirm that it is still the leader";
       case FENCED_LEADER_EPOCH -> "The leader epoch is " + core.leaderEpoch().value();
       case NOT_ENOUGH_REPLICAS ->
           core.lacksReplicas()
-              ? "The in-sync replicas are %s, min.insync.replicas is %s"
-                  .formatted(core.isr(), required)
+              ? "The in-sync replicas are %s, %s".formatted(core.isr(), unmetMinimum())
               : "More than %s appends to this partition are pending"
                   .formatted(LeaderCore.WAITING_MAX);
       case NOT_ENOUGH_REPLICAS_AFTER_APPEND ->
-          "The records were stored, but the in-sync replicas are %s and min.insync.replicas is %s"
-              .formatted(core.isr(), required);
+          "The records were stored, but the in-sync replicas are %s and %s"
+              .formatted(core.isr(), unmetMinimum());
       default -> throw new IllegalArgumentException("unexpected append error " + error);
     };
+  }
+
+  private String unmetMinimum() {
+    int own = core.requiredInSyncReplicas();
+    if (core.isr().size() < own) {
+      return "min.insync.replicas is " + own;
+    }
+    return core.lacksRacks()
+        ? "ritsem.min.insync.racks requires more racks"
+        : "min.insync.replicas is higher on the controller's node";
   }
 
   /**

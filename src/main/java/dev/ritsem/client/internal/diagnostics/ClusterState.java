@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -56,6 +57,7 @@ public record ClusterState(
    * A topic.
    *
    * @param minIsr in-sync replicas without which writes with acks=all fail; null if not known
+   * @param minRacks the racks that those must span; 1 if not known
    * @param partitions in order of their numbers, without gaps
    */
   public record Topic(
@@ -63,9 +65,20 @@ public record ClusterState(
       Uuid id,
       boolean internal,
       @Nullable Integer minIsr,
+      int minRacks,
       List<Partition> partitions) {
     public Topic {
       partitions = List.copyOf(partitions);
+    }
+
+    /** One whose in-sync replicas may be in any racks. */
+    public Topic(
+        String name,
+        Uuid id,
+        boolean internal,
+        @Nullable Integer minIsr,
+        List<Partition> partitions) {
+      this(name, id, internal, minIsr, /* minRacks= */ 1, partitions);
     }
 
     /** The partition of a number, or null. */
@@ -167,6 +180,25 @@ public record ClusterState(
       }
     }
     return all.stream();
+  }
+
+  /** Whether some replicas of a partition span fewer racks than writes with acks=all need. */
+  boolean lackRacks(Located one, List<Integer> members) {
+    int needed = Math.min(one.topic().minRacks(), one.partition().replicas().size());
+    return needed > 1
+        && members.stream()
+                .map(member -> brokers.get(member))
+                .filter(Objects::nonNull)
+                .map(Broker::rack)
+                .filter(rack -> rack != null && !rack.isEmpty())
+                .distinct()
+                .count()
+            < needed;
+  }
+
+  /** Whether too few replicas or racks are in sync for writes with acks=all. */
+  boolean refusesWrites(Located one) {
+    return one.isUnderMinIsr() || lackRacks(one, one.partition().isr());
   }
 
   boolean isUp(int broker) {

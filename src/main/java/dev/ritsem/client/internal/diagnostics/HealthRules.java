@@ -84,6 +84,7 @@ public final class HealthRules {
         "with fewer in-sync replicas than min.insync.replicas: writes with acks=all fail",
         missing,
         one -> one.partition().hasLeader() && one.isUnderMinIsr());
+    racks(problems, state, missing);
     nodes(problems, state);
     partitions(
         problems,
@@ -93,7 +94,9 @@ public final class HealthRules {
         "with out-of-sync replicas",
         missing,
         one ->
-            one.partition().hasLeader() && one.partition().lacksReplicas() && !one.isUnderMinIsr());
+            one.partition().hasLeader()
+                && one.partition().lacksReplicas()
+                && !state.refusesWrites(one));
     restarts(problems, state);
     problems.addAll(DamagedRemoteSegments.problems(directories.copies()));
     problems.addAll(LateCopies.problems(directories.copies()));
@@ -201,6 +204,29 @@ public final class HealthRules {
       problems.add(
           problem(severity, kind, count(names.size(), "partition") + " " + what, names, next));
     }
+  }
+
+  private static void racks(List<Problem> problems, ClusterState state, String missing) {
+    partitions(
+        problems,
+        state,
+        Status.FAILING,
+        "under-min-racks",
+        "in sync in fewer racks than ritsem.min.insync.racks: writes with acks=all fail",
+        missing
+            + ". To write without the missing rack, lower ritsem.min.insync.racks: see docs/guides/operate/span-sites.md",
+        one ->
+            one.partition().hasLeader()
+                && state.lackRacks(one, one.partition().isr())
+                && !state.lackRacks(one, one.partition().replicas()));
+    partitions(
+        problems,
+        state,
+        Status.FAILING,
+        "too-few-racks",
+        "with replicas in fewer racks than ritsem.min.insync.racks: writes with acks=all fail",
+        "Set broker.rack on every broker and spread the replicas with 'ritsem balance', or lower ritsem.min.insync.racks",
+        one -> state.lackRacks(one, one.partition().replicas()));
   }
 
   /** What brings missing replicas back. */

@@ -101,7 +101,7 @@ public record PartitionReport(
                             || suspects.contains(one.id())
                             || hasProblem(copies.get(one.id())))
                         && (name.isEmpty() || one.topic().name().equals(name))))
-        .sorted(Comparator.comparing(PartitionReport::order))
+        .sorted(Comparator.comparing(one -> order(state, one)))
         .toList();
   }
 
@@ -110,8 +110,8 @@ public record PartitionReport(
   }
 
   /** Partitions that cannot be used come first, then those that cannot be written to. */
-  private static int order(Located one) {
-    return !one.partition().hasLeader() ? 0 : one.isUnderMinIsr() ? 1 : 2;
+  private static int order(ClusterState state, Located one) {
+    return !one.partition().hasLeader() ? 0 : state.refusesWrites(one) ? 1 : 2;
   }
 
   /** Checks a partition by what its brokers have on disk. */
@@ -153,7 +153,7 @@ public record PartitionReport(
         partition.index(),
         partition.hasLeader() ? partition.leader() : null,
         topic.minIsr(),
-        losses(suspect, copy) + replication(topic, partition, replicas, suspect),
+        losses(suspect, copy) + replication(state, topic, partition, replicas, suspect),
         copy == null ? null : LateCopies.describe(copy) + DamagedRemoteSegments.describe(copy),
         suspect != null && !suspect.losses().isEmpty(),
         suspect == null ? null : DamageProblems.next(name, suspect),
@@ -229,7 +229,11 @@ public record PartitionReport(
   }
 
   private static String replication(
-      Topic topic, Partition partition, List<Replica> replicas, @Nullable SuspectLogs suspect) {
+      ClusterState state,
+      Topic topic,
+      Partition partition,
+      List<Replica> replicas,
+      @Nullable SuspectLogs suspect) {
     List<String> causes =
         replicas.stream()
             .filter(
@@ -251,6 +255,10 @@ public record PartitionReport(
     if (partition.isr().size() < needed) {
       return "Writes with acks=all fail: %s of %s required replicas are in sync%s"
           .formatted(partition.isr().size(), needed, why);
+    }
+    if (state.lackRacks(new Located(topic, partition), partition.isr())) {
+      return "Writes with acks=all fail: the in-sync replicas are in fewer than %s racks%s"
+          .formatted(topic.minRacks(), why);
     }
     return causes.isEmpty()
         ? "All replicas are in sync"

@@ -77,6 +77,16 @@ public final class RestartRules {
     if (!blocked.isEmpty()) {
       reasons.add("%s would fall below min.insync.replicas".formatted(HealthRules.list(blocked)));
     }
+    List<String> lastInRack =
+        affected(state, node)
+            .filter(one -> needsRackOf(state, one, one.partition().isr(), node))
+            .filter(one -> !state.lackRacks(one, without(one.partition().replicas(), node)))
+            .map(Located::name)
+            .toList();
+    if (!lastInRack.isEmpty()) {
+      reasons.add(
+          "%s would fall below ritsem.min.insync.racks".formatted(HealthRules.list(lastInRack)));
+    }
     if (!state.voters().isEmpty() && !majorityRemains(state, node)) {
       reasons.add("the remaining voters are not a majority: there would be no controller");
     }
@@ -119,6 +129,16 @@ public final class RestartRules {
           "writes with acks=all to %s would fail: no more replicas than min.insync.replicas"
               .formatted(HealthRules.list(stopped)));
     }
+    List<String> aloneInRack =
+        affected(state, node)
+            .filter(one -> needsRackOf(state, one, one.partition().replicas(), node))
+            .map(Located::name)
+            .toList();
+    if (!aloneInRack.isEmpty()) {
+      outages.add(
+          "writes with acks=all to %s would fail: ritsem.min.insync.racks needs the only replica in this rack"
+              .formatted(HealthRules.list(aloneInRack)));
+    }
     if (state.voters().size() < 3
         && state.voters().stream().anyMatch(voter -> voter.id() == node)) {
       outages.add(
@@ -143,6 +163,16 @@ public final class RestartRules {
     int left = one.partition().isr().size() - (one.partition().isr().contains(node) ? 1 : 0);
     int minIsr = Objects.requireNonNullElse(one.topic().minIsr(), 1);
     return one.partition().replicas().size() > minIsr && left < minIsr;
+  }
+
+  /** Whether some replicas span enough racks with a node, but not without it. */
+  private static boolean needsRackOf(
+      ClusterState state, Located one, List<Integer> members, int node) {
+    return !state.lackRacks(one, members) && state.lackRacks(one, without(members, node));
+  }
+
+  private static List<Integer> without(List<Integer> members, int node) {
+    return members.stream().filter(member -> member != node).toList();
   }
 
   private static boolean majorityRemains(ClusterState state, int node) {

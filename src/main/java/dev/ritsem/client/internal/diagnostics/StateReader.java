@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** Puts the state of a cluster together from several responses. */
 final class StateReader {
   private static final String MIN_ISR = "min.insync.replicas";
+  private static final String MIN_RACKS = "ritsem.min.insync.racks";
+  private static final List<String> MINIMUMS = List.of(MIN_ISR, MIN_RACKS);
 
   /** The endpoint type of brokers in DescribeCluster. */
   private static final byte BROKERS = 1;
@@ -49,7 +51,8 @@ final class StateReader {
                     .setEndpointType(BROKERS)
                     .setIncludeFencedBrokers(true));
     CompletionStage<MetadataResponseData> metadata = reader.queries().topics();
-    CompletionStage<Map<String, Integer>> minIsr = metadata.thenCompose(this::minIsr);
+    CompletionStage<Map<String, Map<String, Integer>>> minimums =
+        metadata.thenCompose(this::minimums);
     CompletionStage<Voters> voters =
         reader
             .quorum()
@@ -61,7 +64,7 @@ final class StateReader {
                         ClusterReader.reason(failure),
                         CompletionCause.of(failure) instanceof AuthorizationException));
     CompletionStage<SortedMap<String, Topic>> topics =
-        metadata.thenCombine(minIsr, StateReader::topics);
+        metadata.thenCombine(minimums, StateReader::topics);
     return cluster.thenCompose(
         described -> topics.thenCombine(voters, (known, found) -> state(described, known, found)));
   }
@@ -118,16 +121,18 @@ final class StateReader {
   }
 
   private static SortedMap<String, Topic> topics(
-      MetadataResponseData metadata, Map<String, Integer> minIsr) {
+      MetadataResponseData metadata, Map<String, Map<String, Integer>> minimums) {
     TreeMap<String, Topic> topics = new TreeMap<>();
     for (var topic : metadata.topics()) {
+      Map<String, Integer> configs = minimums.getOrDefault(topic.name(), Map.of());
       topics.put(
           topic.name(),
           new Topic(
               topic.name(),
               topic.topicId(),
               topic.isInternal(),
-              hasSeveralReplicas(topic) ? minIsr.get(topic.name()) : Integer.valueOf(1),
+              hasSeveralReplicas(topic) ? configs.get(MIN_ISR) : Integer.valueOf(1),
+              configs.getOrDefault(MIN_RACKS, 1),
               topic.partitions().stream()
                   .map(
                       one ->
@@ -147,8 +152,9 @@ final class StateReader {
     return topic.partitions().stream().anyMatch(one -> one.replicaNodes().size() > 1);
   }
 
-  /** Only topics with several replicas can have fewer than they need. */
-  private CompletionStage<Map<String, Integer>> minIsr(MetadataResponseData metadata) {
+  /** The configs by topic. Only topics with several replicas can have fewer than they need. */
+  private CompletionStage<Map<String, Map<String, Integer>>> minimums(
+      MetadataResponseData metadata) {
     List<String> resources =
         metadata.topics().stream()
             .filter(StateReader::hasSeveralReplicas)
@@ -160,16 +166,19 @@ final class StateReader {
     return reader
         .askAny(
             ApiKeys.DESCRIBE_CONFIGS,
-            ConfigRequests.describe(ConfigResource.Type.TOPIC, resources, List.of(MIN_ISR)),
+            ConfigRequests.describe(ConfigResource.Type.TOPIC, resources, MINIMUMS),
             DescribeConfigsResponseData.class)
         .thenApply(
             response -> {
-              Map<String, Integer> found = new HashMap<>();
+              Map<String, Map<String, Integer>> found = new HashMap<>();
               for (var result : response.results()) {
                 result.configs().stream()
-                    .filter(entry -> entry.name().equals(MIN_ISR))
+                    .filter(entry -> MINIMUMS.contains(entry.name()))
                     .forEach(
-                        entry -> found.put(result.resourceName(), Integer.parseInt(entry.value())));
+                        entry ->
+                            found
+                                .computeIfAbsent(result.resourceName(), topic -> new HashMap<>())
+                                .put(entry.name(), Integer.parseInt(entry.value())));
               }
               return found;
             });

@@ -133,7 +133,7 @@ class BalancePlannerTest {
   void topicsAreExcludedByNameOrPrefix() {
     BalanceSettings settings =
         new BalanceSettings(
-            BalanceSettings.Mode.LOAD, Duration.ZERO, 1, List.of("audit", "pinned-*"));
+            BalanceSettings.Mode.LOAD, Duration.ZERO, 1, List.of("audit", "pinned-*"), 1);
 
     assertThat(List.of("audit", "audit2", "pinned", "pinned-eu"))
         .filteredOn(settings::excludes)
@@ -239,6 +239,37 @@ class BalancePlannerTest {
     assertThat(three.with(1, Standing.LOST).plan(BalanceScope.NODES, random).obstacles())
         .singleElement()
         .satisfies(obstacle -> assertThat(obstacle.reason()).contains("too many are down"));
+  }
+
+  @Test
+  void aLostReplicaStaysInItsRackIfItsTopicNeedsThatRack() {
+    List<BrokerId> replicas = List.of(new BrokerId(0), new BrokerId(1));
+    BalancedPartition partition =
+        new BalancedPartition(
+            new TopicPartition("a", 0),
+            replicas,
+            replicas.subList(0, 1),
+            2,
+            Motion.STEADY,
+            0,
+            0,
+            0);
+    RandomCluster cluster =
+        new RandomCluster(
+                IntStream.range(0, 5)
+                    .mapToObj(id -> RandomCluster.broker(id, 2, Standing.OPEN))
+                    .toList(),
+                List.of(partition))
+            .with(1, Standing.LOST);
+
+    assertThat(cluster.plan(BalanceScope.NODES, Seeds.random(1)).moves())
+        .singleElement()
+        .extracting(PlannedMove::after)
+        .isEqualTo(List.of(new BrokerId(0), new BrokerId(3)));
+
+    BalancePlan plan = cluster.with(3, Standing.LOST).plan(BalanceScope.NODES, Seeds.random(1));
+    assertThat(plan.moves()).isEmpty();
+    assertThat(plan.obstacles()).anyMatch(one -> one.reason().contains("ritsem.min.insync.racks"));
   }
 
   @Test

@@ -45,7 +45,7 @@ class BalancerCoreTest {
   private static final Duration TICK = Duration.ofSeconds(5);
   private static final BalanceSettings NODES = BalanceSettings.of(Settings.defaults());
   private static final BalanceSettings LOAD =
-      new BalanceSettings(Mode.LOAD, NODES.lostAfter(), NODES.bytesPerSecond(), List.of());
+      new BalanceSettings(Mode.LOAD, NODES.lostAfter(), NODES.bytesPerSecond(), List.of(), 1);
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(4);
   private BalancerCore core = new BalancerCore(Seeds.random(1));
@@ -274,7 +274,8 @@ class BalancerCoreTest {
     for (int i = 0; i < TOPICS; i++) {
       cluster.assigned("more" + i, 0, 1);
     }
-    settings = new BalanceSettings(Mode.OFF, NODES.lostAfter(), NODES.bytesPerSecond(), List.of());
+    settings =
+        new BalanceSettings(Mode.OFF, NODES.lostAfter(), NODES.bytesPerSecond(), List.of(), 1);
     pass(Duration.ofMinutes(10));
     assertThat(status.phase()).isEqualTo(Phase.OFF);
     control(Command.START);

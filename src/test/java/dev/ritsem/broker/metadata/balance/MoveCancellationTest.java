@@ -6,19 +6,24 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.metadata.balance.BalanceRequest.AdvanceBalance;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
+import dev.ritsem.broker.metadata.topic.InSyncRacks;
 import dev.ritsem.broker.metadata.topic.NewReassignment;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MoveCancellationTest {
   private static final TopicPartition PARTITION = new TopicPartition("a", 0);
 
-  private final ClusterFixture cluster = ClusterFixture.ofBrokers(5);
+  private final ClusterFixture cluster = new ClusterFixture(ClusterFixture.settings(), 1);
 
   @BeforeEach
   void oneOfTwoTargetsHasCaughtUp() {
+    for (int id = 0; id < 5; id++) {
+      cluster.start(id, id < 2 ? "north" : "south");
+    }
     cluster.assigned("a", 0, 1, 2);
     advance(List.of(new NewReassignment(PARTITION, List.of(2, 3, 4))), List.of());
     cluster.joins("a", 3);
@@ -44,9 +49,24 @@ class MoveCancellationTest {
   void aMoveThatNeedsAllItsTargetsIsLeftAlone() {
     List.of(0, 1, 2, 3).forEach(cluster::fence);
 
-    assertThat(MoveCancellation.changes(partition())).isTrue();
+    assertThat(MoveCancellation.changes(partition(), anyRacks())).isTrue();
     assertThat(replicasAfterCancellation()).contains(3).doesNotContain(4);
-    assertThat(MoveCancellation.changes(partition())).isFalse();
+    assertThat(MoveCancellation.changes(partition(), anyRacks())).isFalse();
+  }
+
+  @Test
+  void theTargetStaysIfTheOldReplicasWithTheRecordsLackItsRack() {
+    cluster.brokerValues.put("ritsem.min.insync.racks", "2");
+    advance(List.of(), List.of(PARTITION));
+    advance(List.of(new NewReassignment(PARTITION, List.of(0, 3, 4))), List.of());
+    cluster.joins("a", 3);
+    cluster.fence(2);
+
+    assertThat(replicasAfterCancellation()).contains(3).doesNotContain(4);
+  }
+
+  private InSyncRacks anyRacks() {
+    return InSyncRacks.of(cluster.image, Map.of(), 1);
   }
 
   private List<Integer> replicasAfterCancellation() {

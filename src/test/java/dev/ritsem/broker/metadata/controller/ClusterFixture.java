@@ -48,6 +48,7 @@ import dev.ritsem.broker.metadata.topic.TopicResult;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,10 @@ public final class ClusterFixture {
 
   public final List<MetadataEvent> history = new ArrayList<>();
   public final Set<UUID> alive = new HashSet<>();
+
+  /** The brokers' defaults of topic configs. */
+  public final Map<String, String> brokerValues = new HashMap<>();
+
   public final ControllerCore core;
   public final IdSource ids;
   public ClusterImage image = ClusterImage.EMPTY;
@@ -73,7 +78,7 @@ public final class ClusterFixture {
     this.core =
         MetadataSubjects.control(
             settings,
-            configRules(new FewConfigs()),
+            configRules(new FewConfigs(brokerValues)),
             registered -> alive.contains(registered.incarnation()),
             new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
             new ClockAndRandomness(SystemClock.INSTANCE, ids, random));
@@ -154,7 +159,7 @@ public final class ClusterFixture {
             CLUSTER_ID,
             ids.nextUuid(),
             List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "b" + id, 9092)),
-            null,
+            before == null ? null : before.rack(),
             before == null ? List.of() : directoriesAfter(loss, before.logDirs()),
             before != null && loss == RecordLoss.NONE ? before.epoch() : -1,
             !hasLogs,
@@ -329,8 +334,19 @@ public final class ClusterFixture {
             "retention.ms",
             "retention.bytes",
             "min.insync.replicas",
+            "ritsem.min.insync.racks",
             "many.members",
             "unclean.leader.election.enable");
+
+    private final Map<String, String> brokerValues;
+
+    public FewConfigs() {
+      this(Map.of());
+    }
+
+    FewConfigs(Map<String, String> brokerValues) {
+      this.brokerValues = brokerValues;
+    }
 
     @Override
     public void validate(Map<String, String> overrides) {
@@ -360,7 +376,7 @@ public final class ClusterFixture {
 
     @Override
     public @Nullable String brokerValue(ClusterImage image, String key) {
-      return key.equals("cleanup.policy") ? "delete" : null;
+      return key.equals("cleanup.policy") ? "delete" : brokerValues.get(key);
     }
   }
 }

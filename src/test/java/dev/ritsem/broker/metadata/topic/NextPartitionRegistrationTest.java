@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -312,7 +313,8 @@ class NextPartitionRegistrationTest {
   }
 
   private NextPartitionRegistration next(PartitionRegistration before, int minInSyncReplicas) {
-    return new NextPartitionRegistration(cluster.image, before, minInSyncReplicas);
+    return new NextPartitionRegistration(
+        cluster.image, before, minInSyncReplicas, InSyncRacks.of(cluster.image, Map.of(), 1));
   }
 
   /** The partition after broker 0 has found the whole ISR equal. */

@@ -188,6 +188,7 @@ class ReplicaCoreTest {
           List.of(SELF, OTHER, THIRD),
           List.of(SELF, OTHER, THIRD),
           false,
+          false,
           PartitionRecovery.NONE);
     }
   }
@@ -221,6 +222,7 @@ class ReplicaCoreTest {
         partitionEpoch,
         List.of(SELF, OTHER, THIRD),
         List.of(SELF, OTHER),
+        false,
         false,
         PartitionRecovery.NONE);
   }

@@ -317,12 +317,27 @@ class LeaderCoreTest {
   @Test
   void nothingIsCommittedWhileTheControllerHasEligibleLeaders() {
     LeaderCore<String> core = leader(List.of(SELF, SECOND), 1);
-    core.isrCommitted(new LeaderAndIsr(EPOCH, 1, REPLICAS, List.of(SELF), true), 0);
+    core.isrCommitted(new LeaderAndIsr(EPOCH, 1, REPLICAS, List.of(SELF), true, false), 0);
     append(core, 5, 0);
     assertThat(core.highWatermark()).isZero();
     assertThat(core.admits(ALL)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
 
     commit(core, 2, SELF);
+    assertThat(core.highWatermark()).isEqualTo(5);
+  }
+
+  @Test
+  void nothingIsCommittedWhileTheIsrLacksRacks() {
+    LeaderCore<String> core = leader(List.of(SELF), 1);
+    core.isrCommitted(new LeaderAndIsr(EPOCH, 1, REPLICAS, List.of(SELF), false, true), 0);
+    append(core, 5, 0);
+    assertThat(core.admits(ALL)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(core.committed().lacksRacks()).as("for the next role").isTrue();
+
+    core.continueIn(new LeaderAndIsr(EPOCH.next(), 2, REPLICAS, List.of(SELF), false, true), 0);
+    assertThat(core.highWatermark()).isZero();
+
+    core.isrCommitted(new LeaderAndIsr(EPOCH.next(), 3, REPLICAS, List.of(SELF)), 0);
     assertThat(core.highWatermark()).isEqualTo(5);
   }
 

@@ -127,11 +127,36 @@ class LeaderRoleWaitingTest extends LeaderFixture {
   void aRefusalNamesTheControllerIfOnlyItFindsTheIsrTooSmall() {
     LeaderRole leading = leading(SELF);
     leading.isrCommitted(
-        new LeaderAndIsr(EPOCH, 1, REPLICAS, List.of(SELF), /* hasEligibleLeaders= */ true));
+        new LeaderAndIsr(
+            EPOCH,
+            1,
+            REPLICAS,
+            List.of(SELF),
+            /* hasEligibleLeaders= */ true,
+            /* lacksRacks= */ false));
 
     leading.append(Batches.allReplicas("a"), answers);
 
     assertThat(answers.next().message()).contains("higher on the controller");
+  }
+
+  @Test
+  void anAppendFailsIfTheIsrHasLostARack() {
+    LeaderRole leading = leading(SELF, SECOND);
+    leading.append(Batches.allReplicas("a"), answers);
+
+    leading.isrCommitted(
+        new LeaderAndIsr(
+            EPOCH,
+            1,
+            REPLICAS,
+            List.of(SELF),
+            /* hasEligibleLeaders= */ true,
+            /* lacksRacks= */ true));
+    leading.append(Batches.allReplicas("b"), answers);
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    assertThat(answers.next().message()).endsWith("ritsem.min.insync.racks requires more racks");
   }
 
   @Test

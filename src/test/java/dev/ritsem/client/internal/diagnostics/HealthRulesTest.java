@@ -82,6 +82,50 @@ class HealthRulesTest {
     assertThat(health.nodes()).allMatch(node -> node.restart().allowed());
   }
 
+  /** Nodes 1 and 2 share a rack, and the topic needs two racks. */
+  private static ClusterState inRacks(List<Integer> replicas, Integer... isr) {
+    ClusterState plain = cluster(ALL);
+    SortedMap<Integer, Broker> brokers = new TreeMap<>();
+    ALL.forEach(id -> brokers.put(id, new Broker(id, "host", 9_092, id < 3 ? "a" : "b", true)));
+    Topic topic =
+        new Topic(
+            "orders",
+            Uuid.ONE_UUID,
+            false,
+            1,
+            2,
+            List.of(new Partition(0, isr[0], replicas, List.of(isr))));
+    return new ClusterState(
+        "cluster", 1, brokers, new TreeMap<>(Map.of("orders", topic)), plain.voters(), List.of());
+  }
+
+  @Test
+  void aPartitionInTooFewRacksIsFailing() {
+    Health outOfSync = HealthRules.of(inRacks(ALL, 1, 2), EMPTY_DISKS, GroupLags.NONE);
+    Health misplaced = HealthRules.of(inRacks(List.of(1, 2), 1, 2), EMPTY_DISKS, GroupLags.NONE);
+    Health lagging = HealthRules.of(inRacks(ALL, 1, 3), EMPTY_DISKS, GroupLags.NONE);
+
+    assertThat(outOfSync.status()).isEqualTo(Status.FAILING);
+    assertThat(outOfSync.problems()).map(Problem::kind).containsExactly("under-min-racks");
+    assertThat(misplaced.problems()).map(Problem::kind).containsExactly("too-few-racks");
+    assertThat(lagging.problems()).map(Problem::kind).containsExactly("under-replicated");
+  }
+
+  @Test
+  void theLastInSyncReplicaOfANeededRackMayNotRestart() {
+    ClusterState state = inRacks(ALL, 1, 3);
+
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 1).reason())
+        .isEqualTo("orders-0 would fall below ritsem.min.insync.racks");
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 2).allowed()).isTrue();
+    assertThat(RestartRules.check(state, EMPTY_DISKS, 3))
+        .isEqualTo(
+            new RestartCheck(
+                false,
+                true,
+                "writes with acks=all to orders-0 would fail: ritsem.min.insync.racks needs the only replica in this rack"));
+  }
+
   @Test
   void aVoterThatLacksMetadataIsNamedAndTheOthersMayNotRestart() {
     ReplicaState damaged = voter(3).setLogEndOffset(-1);

@@ -209,13 +209,14 @@ public final class RealCluster
     launchAll();
   }
 
-  /** Returns when every node names all nodes of the cluster. */
+  /** Returns when every broker names all brokers of the cluster. */
   public void awaitAll() {
-    for (RealNode node : nodes) {
+    int count = brokers().size();
+    for (RealNode node : brokers()) {
       Deadline.in(START_LIMIT)
           .await(
-              node + " knows all " + size + " nodes",
-              () -> WireConnection.metadata(node.address()).brokers().size() == size,
+              node + " knows all " + count + " brokers",
+              () -> WireConnection.metadata(node.address()).brokers().size() == count,
               this::logTails);
     }
   }
@@ -247,6 +248,13 @@ public final class RealCluster
     return List.copyOf(nodes);
   }
 
+  /** The nodes that are not only controllers. */
+  private List<RealNode> brokers() {
+    return nodes.stream()
+        .filter(node -> !"controller".equals(node.plan().options().settings().get("process.roles")))
+        .toList();
+  }
+
   /** All nodes but that one. */
   public List<RealNode> others(RealNode node) {
     return nodes.stream().filter(other -> other != node).toList();
@@ -275,7 +283,7 @@ public final class RealCluster
 
   @Override
   public String bootstrap() {
-    return nodes.stream().map(RealNode::bootstrap).collect(Collectors.joining(","));
+    return brokers().stream().map(RealNode::bootstrap).collect(Collectors.joining(","));
   }
 
   /** The ends of all logs, for a failure's message. */

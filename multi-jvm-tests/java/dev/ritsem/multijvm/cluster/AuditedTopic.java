@@ -26,9 +26,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * A topic with three replicas and {@code min.insync.replicas} 2, an idempotent producer with
- * acks=all that writes to all its partitions at a steady rate, and a consumer that reads from the
- * beginning. {@link #audit} checks:
+ * A topic with three replicas, or a given number, and {@code min.insync.replicas} 2, an idempotent
+ * producer with acks=all that writes to all its partitions at a steady rate, and a consumer that
+ * reads from the beginning. {@link #audit} checks:
  *
  * <ul>
  *   <li>each acknowledged record is there once, in order, and at its offset;
@@ -46,10 +46,12 @@ final class AuditedTopic implements AutoCloseable {
 
   private final RealCluster cluster;
   private final String name;
+  private final short replicas;
   private final LiveReader reader;
   private final NumberedLoad load;
 
-  private AuditedTopic(RealCluster cluster, String name, int perSecond) {
+  private AuditedTopic(RealCluster cluster, String name, short replicas, int perSecond) {
+    this.replicas = replicas;
     this.cluster = cluster;
     this.name = name;
     this.reader = new LiveReader(cluster, name, PARTITIONS);
@@ -67,18 +69,27 @@ final class AuditedTopic implements AutoCloseable {
    * @param perSecond so many that the audit can hold all records in memory
    */
   static AuditedTopic start(RealCluster cluster, String name, int perSecond) {
-    create(cluster, name, PARTITIONS);
-    AuditedTopic topic = new AuditedTopic(cluster, name, perSecond);
+    return start(cluster, name, REPLICAS, perSecond);
+  }
+
+  /** The same with another replication factor. */
+  static AuditedTopic start(RealCluster cluster, String name, short replicas, int perSecond) {
+    create(cluster, name, PARTITIONS, replicas);
+    AuditedTopic topic = new AuditedTopic(cluster, name, replicas, perSecond);
     topic.awaitFlow();
     return topic;
   }
 
   /** Creates a topic with three replicas; returns when all of them are in sync. */
   static void create(RealCluster cluster, String name, int partitions) {
+    create(cluster, name, partitions, REPLICAS);
+  }
+
+  private static void create(RealCluster cluster, String name, int partitions, short replicas) {
     Clients.createTopic(
         cluster,
-        new NewTopic(name, partitions, REPLICAS).configs(Map.of("min.insync.replicas", "2")));
-    awaitAllInSync(cluster, name);
+        new NewTopic(name, partitions, replicas).configs(Map.of("min.insync.replicas", "2")));
+    awaitAllInSync(cluster, name, replicas);
   }
 
   String name() {
@@ -185,7 +196,7 @@ final class AuditedTopic implements AutoCloseable {
     }
     load.check(partitions);
     reader.mustHaveSeen(partitions);
-    awaitAllInSync(cluster, name);
+    awaitAllInSync(cluster, name, replicas);
     ReplicaFiles.mustAgree(cluster, name, PARTITIONS);
   }
 
@@ -212,8 +223,12 @@ final class AuditedTopic implements AutoCloseable {
   }
 
   static void awaitAllInSync(RealCluster cluster, String topic) {
+    awaitAllInSync(cluster, topic, REPLICAS);
+  }
+
+  private static void awaitAllInSync(RealCluster cluster, String topic, int replicas) {
     try {
-      Clients.awaitAllInSync(cluster, topic, REPLICAS);
+      Clients.awaitAllInSync(cluster, topic, replicas);
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + cluster.logTails(), e);
     }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
  * The record bytes of a partition in each replica. Those of in-sync replicas are equal, independent
@@ -23,13 +24,16 @@ final class ReplicaFiles {
 
   /** Returns when all replicas of the idle topic hold the same, which must not take long. */
   static void mustAgree(RealCluster cluster, String topic, int partitions) {
+    List<TopicPartitionInfo> described = AuditedTopic.describe(cluster, topic).partitions();
     for (int p = 0; p < partitions; p++) {
+      List<RealNode> nodes =
+          described.get(p).replicas().stream().map(one -> cluster.node(one.id())).toList();
       String directory = topic + "-" + p;
       Deadline.in(LIMIT)
           .await(
               "all replicas of " + directory + " hold the same bytes",
-              () -> agree(cluster.nodes(), directory),
-              () -> sizes(cluster.nodes(), directory));
+              () -> agree(nodes, directory),
+              () -> sizes(nodes, directory));
     }
   }
 

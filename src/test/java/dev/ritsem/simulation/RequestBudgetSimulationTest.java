@@ -29,7 +29,7 @@ class RequestBudgetSimulationTest {
   private static final int[] FRAME_BYTES_MAX = {2_000, 60_000, 800_000};
 
   private static final int SMALL_FRAME_BYTES_MAX = 300;
-  private static final int ONE_IN_LARGE = 8;
+  private static final int ONE_IN_LARGE = 2;
   private static final int HOSTILE_USERS = 10;
   private static final int SOCKETS_PER_HOSTILE_USER = 6;
   private static final int HOSTILE_FRAME_BYTES_MAX = 400_000;

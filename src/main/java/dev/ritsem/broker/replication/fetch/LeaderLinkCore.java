@@ -153,7 +153,7 @@ public final class LeaderLinkCore implements LeaderLink {
             ReplicationThrottle.AGAIN_MS,
             () -> {
               FollowerFetchRequest held = following.held();
-              if (fetch.equals(held)) {
+              if (held != null && held.equals(fetch)) {
                 sendFetch(following, held);
               }
             });

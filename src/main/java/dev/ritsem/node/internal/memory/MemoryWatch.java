@@ -65,7 +65,7 @@ public final class MemoryWatch {
   private volatile @Nullable MemoryShortage shortage;
 
   /**
-   * A watch that nobody has checked yet.
+   * Creates a watch that has not checked the heap yet.
    *
    * @param collector waits for garbage collections, so that the checks go on during concurrent ones
    */

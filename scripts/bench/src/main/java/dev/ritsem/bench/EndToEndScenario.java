@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -41,6 +42,8 @@ final class EndToEndScenario {
     boolean isShared = parameters.number("share", 0) == 1;
     Properties producer = parameters.producer();
     producer.putIfAbsent("linger.ms", "0");
+    Properties fetching = Parameters.consumer();
+    parameters.override(fetching, ConsumerConfig.RECEIVE_BUFFER_CONFIG, "receive_buffer");
     parameters.refuseUnused();
     String topic = Topics.fresh("e2e");
     Topics.create(topic, count, replicas);
@@ -50,7 +53,9 @@ final class EndToEndScenario {
     }
     try {
       Thread consumer =
-          new Thread(isShared ? () -> scenario.share(topic) : scenario::consume, "consumer");
+          new Thread(
+              isShared ? () -> scenario.share(topic) : () -> scenario.consume(fetching),
+              "consumer");
       consumer.start();
       scenario.isAtEnd.await();
       scenario.produce(producer, topic, size, rate, warmup, duration, measurement);
@@ -63,10 +68,9 @@ final class EndToEndScenario {
     scenario.acks.into(measurement, "ack_");
   }
 
-  private void consume() {
+  private void consume(Properties properties) {
     try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(
-            Parameters.consumer(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.assign(partitions);
       consumer.seekToEnd(partitions);
       partitions.forEach(consumer::position);

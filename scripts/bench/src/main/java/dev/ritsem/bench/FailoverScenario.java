@@ -3,16 +3,19 @@ package dev.ritsem.bench;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * SIGKILL of one node of a cluster while an idempotent producer writes with acks=all at a steady
- * rate: the longest time without an acknowledgement, of the partitions that the victim led and of
- * the others; then a check of every record, and the time until the victim is in sync again.
+ * SIGKILL of nodes of a cluster while an idempotent producer writes with acks=all at a steady rate:
+ * the longest time without an acknowledgement, of the partitions that the victims led and of the
+ * others; then a check of every record, and the time until the victims are in sync again. A single
+ * victim stays down until the load has ended. Several are started again under the load.
  */
 final class FailoverScenario {
   private static final int SIZE = 1024;
@@ -36,18 +39,33 @@ final class FailoverScenario {
     int rate = parameters.number("rate", 1000);
     int before = parameters.number("before_s", 4);
     int after = parameters.number("after_s", 20);
-    boolean isController = parameters.text("victim", "leader").equals("controller");
+    String victim = parameters.text("victim", "leader");
+    int down = parameters.number("down_s", 0);
     Properties producer = parameters.producer();
     parameters.refuseUnused();
     String topic = Topics.fresh("failover");
     Topics.create(topic, partitions, replicas);
     WireClient.Metadata leaders = WireClient.anyMetadata(topic);
-    int victim = victim(leaders, Topics.controller(), isController);
+    List<Integer> victims = victims(victim, leaders, Topics.controller());
+    boolean isOutage = victims.size() > 1;
     FailoverScenario scenario = new FailoverScenario(partitions);
-    scenario.load(producer, topic, rate, before, after, victim);
+    scenario.load(
+        producer,
+        topic,
+        rate,
+        before,
+        down + after,
+        () -> {
+          control("kill", victims);
+          if (isOutage) {
+            Thread.sleep(down * 1000L);
+            control("start", victims);
+          }
+          return null;
+        });
     for (int p = 0; p < partitions; p++) {
       String figure =
-          leaders.partitions().get(p).leader() == victim
+          victims.contains(leaders.partitions().get(p).leader())
               ? "gap_led_by_victim_s"
               : "gap_elsewhere_s";
       double gap = scenario.longestGapNanos[p] / 1e9;
@@ -56,25 +74,37 @@ final class FailoverScenario {
     measurement.put("failed", scenario.failed);
     AckAudit.run(topic, partitions, scenario.acknowledged, measurement);
     long start = System.nanoTime();
-    ControlScript.call("start", victim);
+    if (!isOutage) {
+      control("start", victims);
+    }
     Topics.awaitLeaders(topic, partitions, replicas);
     measurement.put("rejoin_s", (System.nanoTime() - start) / 1e9);
     Topics.delete(topic);
   }
 
-  private static int victim(WireClient.Metadata leaders, int controller, boolean isController) {
-    return leaders.partitions().values().stream()
-        .map(WireClient.Partition::leader)
-        .filter(leader -> (leader == controller) == isController)
-        .findFirst()
-        .orElseThrow(() -> new IllegalStateException("no such leader beside " + controller));
+  private static List<Integer> victims(String kind, WireClient.Metadata leaders, int controller) {
+    List<Integer> others =
+        leaders.partitions().values().stream()
+            .map(WireClient.Partition::leader)
+            .filter(leader -> leader != controller)
+            .distinct()
+            .toList();
+    return switch (kind) {
+      case "leader" -> List.of(others.get(0));
+      case "controller" -> List.of(controller);
+      case "majority" -> List.of(controller, others.get(0));
+      case "all" -> List.copyOf(leaders.brokers().keySet());
+      default ->
+          throw new IllegalArgumentException(
+              "victim=" + kind + ": expected leader, controller, majority or all");
+    };
   }
 
   private void load(
-      Properties properties, String topic, int rate, int before, int after, int victim)
+      Properties properties, String topic, int rate, int before, int after, Callable<?> failure)
       throws Exception {
     byte[] body = Topics.payloads(SIZE, 1)[0];
-    CompletableFuture<Void> kill = null;
+    FutureTask<?> failing = new FutureTask<>(failure);
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
       OpenLoop loop = new OpenLoop(rate);
@@ -84,14 +114,14 @@ final class FailoverScenario {
           beginToWatch();
         }
         if (i == before * rate) {
-          kill = CompletableFuture.runAsync(() -> kill(victim));
+          new Thread(failing, "failure").start();
         }
         send(producer, topic, i, body.clone());
       }
       producer.flush();
     }
     endOfWatch();
-    kill.join();
+    failing.get();
   }
 
   private void send(
@@ -128,11 +158,9 @@ final class FailoverScenario {
     }
   }
 
-  private static void kill(int victim) {
-    try {
-      ControlScript.call("kill", victim);
-    } catch (Exception e) {
-      throw new IllegalStateException("cannot kill node " + victim, e);
+  private static void control(String command, List<Integer> nodes) throws Exception {
+    for (int node : nodes) {
+      ControlScript.call(command, node);
     }
   }
 }

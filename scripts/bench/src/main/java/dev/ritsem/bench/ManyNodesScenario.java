@@ -12,6 +12,7 @@ final class ManyNodesScenario {
   /** Apache Kafka refuses to create more than 10,000 metadata records at once. */
   private static final int PARTITIONS_PER_TOPIC = 1_000;
 
+  private static final int VOTERS = 3;
   private static final int REPLICAS = 3;
   private static final double STEP_LIMIT_S = 600;
   private static final int POLL_MS = 500;
@@ -34,8 +35,10 @@ final class ManyNodesScenario {
 
   static void run(Parameters parameters, Measurement measurement) throws Exception {
     int topics = parameters.number("topics", 10);
-    // The three voters must start together.
-    int atOnce = Math.max(3, parameters.number("at_once", 3));
+    int atOnce = parameters.number("at_once", VOTERS);
+    if (atOnce < VOTERS) {
+      throw new IllegalArgumentException("at_once must be 3 or more: the voters start together");
+    }
     int settleS = parameters.number("settle_s", 30);
     int idleS = parameters.number("idle_s", 20);
     parameters.refuseUnused();

@@ -87,15 +87,17 @@ final class Parameters {
     // The client refuses idempotence without acks=all, so it is on exactly where it can be.
     properties.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, Boolean.toString(acks.equals("all")));
     properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, text("compression", "none"));
-    String batch = text("batch", "default");
-    if (!batch.equals("default")) {
-      properties.put(ProducerConfig.BATCH_SIZE_CONFIG, batch);
-    }
-    String linger = text("linger", "default");
-    if (!linger.equals("default")) {
-      properties.put(ProducerConfig.LINGER_MS_CONFIG, linger);
-    }
+    override(properties, ProducerConfig.BATCH_SIZE_CONFIG, "batch");
+    override(properties, ProducerConfig.LINGER_MS_CONFIG, "linger");
     return properties;
+  }
+
+  /** Sets a client's property to the value of a parameter, if that is given. */
+  void override(Properties client, String property, String parameter) {
+    String value = text(parameter, "default");
+    if (!value.equals("default")) {
+      client.put(property, value);
+    }
   }
 
   static Properties consumer() {

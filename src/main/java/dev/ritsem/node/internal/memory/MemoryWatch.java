@@ -1,6 +1,7 @@
 package dev.ritsem.node.internal.memory;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.Heap;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.Clock;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,7 @@ public final class MemoryWatch {
   /** Guarded by this, like all below. */
   private boolean isNearlyFull;
 
-  private Future<?> collection = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> collection = CompletableFuture.completedFuture(null);
   private Duration pause = Duration.ZERO;
   private long refusals;
   private long lostClaims;
@@ -103,6 +103,7 @@ public final class MemoryWatch {
     if (collects && collection.isDone()) {
       collectedAt = now;
       collection = CompletableFuture.runAsync(() -> collect(now), collector);
+      Callbacks.logFailure(collection);
     }
     informBudget();
   }

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The heartbeat connection to one voter. It has no timers: each heartbeat checks the connection,
- * and replaces a silent one. Runs on one event loop.
+ * and replaces a silent one. That stays open until the voter has welcomed the new one, which takes
+ * one of its busy event loops. Runs on one event loop.
  */
 final class HeartbeatClient {
   private static final Logger log = LoggerFactory.getLogger(HeartbeatClient.class);
@@ -36,6 +37,9 @@ final class HeartbeatClient {
 
   /** The connection or the attempt to make one; null if the next heartbeat makes one. */
   private @Nullable Connection connection;
+
+  /** The silent connection that {@link #connection} is to replace, unless it recovers first. */
+  private @Nullable Connection silent;
 
   /** When the first attempt failed since the last success; null after a success. */
   private @Nullable Long failingSince;
@@ -59,10 +63,15 @@ final class HeartbeatClient {
     execute(
         () -> {
           closed = true;
-          if (connection != null) {
-            connection.end("this broker is stopping");
-          }
+          end(connection, "this broker is stopping");
+          end(silent, "this broker is stopping");
         });
+  }
+
+  private static void end(@Nullable Connection any, String reason) {
+    if (any != null) {
+      any.end(reason);
+    }
   }
 
   private void execute(Runnable task) {
@@ -75,7 +84,7 @@ final class HeartbeatClient {
 
   private void sendNow(SessionHeartbeat heartbeat, Consumer<HeartbeatResponse> responses) {
     if (connection != null && connection.isOverdue()) {
-      connection.end("no response");
+      connection.giveUp();
     }
     String clusterId = parts.clusterId().get();
     // A voter without an address has not registered yet.
@@ -122,6 +131,16 @@ final class HeartbeatClient {
       return unansweredSince != null && parts.clock().nanoTime() - unansweredSince > limit;
     }
 
+    void giveUp() {
+      if (welcome) {
+        silent = this;
+        connection = null;
+        report("no response");
+      } else {
+        end("no response");
+      }
+    }
+
     void send(SessionHeartbeat heartbeat, Consumer<HeartbeatResponse> responses) {
       receiver = responses;
       if (welcome) {
@@ -141,28 +160,39 @@ final class HeartbeatClient {
 
     @Override
     public void onFrame(ByteBuf holder, int start, int length) {
+      if (ended) {
+        return;
+      }
       unansweredSince = null;
       ByteBuffer frame = holder.nioBuffer(start, length);
       if (!welcome) {
         HeartbeatFrame.readWelcome(frame);
-        onWelcome();
-      } else if (receiver != null && parts.liveness().isMember(voter)) {
+        welcome = true;
+        use(silent, waiting);
+        return;
+      }
+      if (silent == this) {
+        use(connection, connection == null ? null : connection.waiting);
+      }
+      if (receiver != null && parts.liveness().isMember(voter)) {
         parts.liveness().responded(voter);
         receiver.accept(HeartbeatFrame.readResponse(frame));
       }
     }
 
-    private void onWelcome() {
-      welcome = true;
+    /** Makes this the only connection, and sends it the heartbeat that was waiting for one. */
+    private void use(@Nullable Connection other, @Nullable SessionHeartbeat unsent) {
+      connection = this;
+      silent = null;
+      HeartbeatClient.end(other, "replaced");
       failingSince = null;
       if (reported) {
         reported = false;
         log.info("Sending heartbeats to voter {} again", voter);
       }
-      if (waiting != null && receiver != null) {
-        send(waiting, receiver);
+      if (unsent != null && receiver != null) {
+        send(unsent, receiver);
       }
-      waiting = null;
     }
 
     @Override
@@ -181,14 +211,19 @@ final class HeartbeatClient {
         return;
       }
       ended = true;
-      connection = null;
-      if (!closed) {
+      if (silent == this) {
+        silent = null;
+      } else if (connection == this) {
+        connection = null;
         report(reason);
       }
       frames.close(reason);
     }
 
     private void report(String reason) {
+      if (closed) {
+        return;
+      }
       log.debug("The heartbeat connection to voter {} failed: {}", voter, reason);
       long now = parts.clock().nanoTime();
       if (failingSince == null) {

@@ -159,10 +159,51 @@ class HeartbeatClientsTest {
     }
   }
 
+  @Test
+  void aSlowConnectionIsKeptWhileTheVoterTakesNoNewOne() throws Exception {
+    try (ServerSocket voter = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      images.publish(images.current().apply(registration(VOTER, 4, voter.getLocalPort())));
+      long first = beat();
+      try (Socket slow = welcomed(voter)) {
+        CompletableFuture<Socket> next = Background.supply(() -> accepted(voter));
+        await(
+            "a second connection",
+            () -> {
+              beat();
+              return next.isDone();
+            });
+        try (Socket unwelcome = next.get()) {
+          respond(slow);
+          await("the late response", () -> responses.contains(first));
+          assertThat(unwelcome.getInputStream().readAllBytes().length)
+              .as("was closed after its greeting at the latest")
+              .isLessThan(HeartbeatFrame.BYTES_MAX);
+        }
+      }
+    }
+  }
+
+  private void respond(Socket to) throws IOException {
+    ByteBuffer response = ByteBuffer.allocate(HeartbeatFrame.BYTES_MAX);
+    new HeartbeatReceiver(VOTER, images)
+        .receive(
+            HeartbeatFrame.readHeartbeat(frame(to)),
+            one -> HeartbeatFrame.writeResponse(response, one));
+    to.getOutputStream().write(response.array(), 0, response.position());
+  }
+
+  private static Socket accepted(ServerSocket voter) {
+    try {
+      return voter.accept();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Accepts a connection as a voter does. */
   private static Socket welcomed(ServerSocket voter) {
     try {
-      Socket socket = voter.accept();
+      Socket socket = accepted(voter);
       assertThat(HeartbeatFrame.readGreeting(frame(socket)).voter()).isEqualTo(VOTER);
       ByteBuffer welcome = ByteBuffer.allocate(HeartbeatFrame.BYTES_MAX);
       HeartbeatFrame.writeWelcome(welcome);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The controller's failure detector, on its node: runs {@link BrokerFailureDetectorCore} with the
@@ -246,16 +247,26 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
     demotions.due(now).forEach(this::request);
     brokers.accept(core.brokers(now));
     if (core.isDeaf(now)) {
-      getContext()
-          .getLog()
-          .error(
-              "No heartbeats arrive, although the other nodes are running: check that they can"
-                  + " connect to this node's inter-broker listener. Restarting, so that the"
-                  + " controller moves");
+      logDeafness();
       members.downSelf();
       return Behaviors.ignore();
     }
     return this;
+  }
+
+  /** A stopping node closes its port before its logs, which may take long. */
+  private void logDeafness() {
+    boolean isStopping =
+        BrokersImage.of(image).byId().values().stream()
+            .anyMatch(one -> one.memberUid() == members.selfUid() && one.inControlledShutdown());
+    Logger log = getContext().getLog();
+    if (isStopping) {
+      log.info("Leaving the cluster before all logs are closed, so that the controller moves");
+    } else {
+      log.error(
+          "No heartbeats arrive, although the other nodes are running: check that they can connect"
+              + " to this node's inter-broker listener. Restarting, so that the controller moves");
+    }
   }
 
   private void request(DemoteBroker change) {

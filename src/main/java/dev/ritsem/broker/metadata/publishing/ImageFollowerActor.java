@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * node reports a newer version, and periodically, because the controller may have moved.
  */
 final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Command> {
-  /** The minimum time between fetches when a newer version is known. */
-  private static final long REFETCH_AFTER_NANOS = Duration.ofMillis(100).toNanos();
+  /**
+   * The minimum time between fetches when a newer version is known. It grows, because a slow
+   * controller responds to each repetition, of each broker.
+   */
+  private static final Backoff REFETCH = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(2));
 
   /** The maximum retry interval. */
   private static final Duration RETRY_INTERVAL_MAX = Duration.ofSeconds(30);
@@ -53,6 +56,9 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
 
   /** The current retry interval; doubles while no response arrives. */
   private int retries;
+
+  /** The fetches for a newer version since the last response. */
+  private int refetches;
 
   private boolean writing;
   private long writtenVersion;
@@ -94,6 +100,7 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
       return this;
     }
     retries = 0;
+    refetches = 0;
     try {
       Optional<ClusterImage> next = core.take(part);
       next.ifPresent(parts.images()::publish);
@@ -111,7 +118,8 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
 
   private Behavior<Command> onNewerVersion(NewerVersion command) {
     if (command.version() > core.image().version()
-        && parts.clock().nanoTime() - fetchedAtNanos > REFETCH_AFTER_NANOS) {
+        && parts.clock().nanoTime() - fetchedAtNanos > REFETCH.pause(refetches + 1).toNanos()) {
+      refetches++;
       fetch();
     }
     return this;

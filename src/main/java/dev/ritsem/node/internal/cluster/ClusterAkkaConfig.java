@@ -25,8 +25,6 @@ public final class ClusterAkkaConfig {
       akka {
         actor.provider = cluster
         io.dns.inet-address.provider-object = "dev.ritsem.node.internal.cluster.NodeHostResolver$Provider"
-        # Each connection reads 16 of these ahead, also before it has shown a certificate.
-        io.tcp.direct-buffer-size = 16 KiB
         remote.watch-failure-detector {
           heartbeat-interval = 10 s
           unreachable-nodes-reaper-interval = 10 s
@@ -71,7 +69,8 @@ public final class ClusterAkkaConfig {
           downing-provider-class = "dev.ritsem.broker.liveness.membership.DowningByMajority"
           split-brain-resolver.down-all-when-unstable = off
           down-removal-margin = 0 ms
-          retry-unsuccessful-join-after = 1 s
+          # FormationCore retries.
+          retry-unsuccessful-join-after = off
           leader-actions-interval = 200 ms
           allow-weakly-up-members = 3 s
           run-coordinated-shutdown-when-down = on

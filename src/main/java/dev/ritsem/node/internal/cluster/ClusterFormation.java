@@ -48,6 +48,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
 
   private static final Duration TICK = Duration.ofMillis(50);
 
+  private static final Duration TICK_WITHOUT_VOTE =
+      Duration.ofMillis(FormationTimings.DEFAULT.greetMs());
+
   /** The interval on a member, which only has to detect another cluster, or its own removal. */
   private static final Duration TICK_AS_MEMBER = Duration.ofSeconds(3);
 
@@ -103,7 +106,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
 
   record Tick() implements Command {}
 
-  /** A member greets missing voters more often than it does the rest. */
+  /** A voter that is a member greets missing voters more often than other members do. */
   record GreetAgain() implements Command {}
 
   record BecameUp() implements Command {}
@@ -172,7 +175,8 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     this.links = links;
     this.listenUntilMs = nowMs() + parts.listenMs();
     this.reportMs = nowMs() + FIRST_REPORT_MS;
-    timers.startTimerWithFixedDelay(new Tick(), Duration.ZERO, TICK);
+    timers.startTimerWithFixedDelay(
+        new Tick(), Duration.ZERO, isVoter() ? TICK : TICK_WITHOUT_VOTE);
   }
 
   /**
@@ -286,7 +290,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     if (nowMs() >= greetMs) {
       MembershipView view = view();
       core.votersAre(parts.voters().get());
-      greetMs = nowMs() + FormationTimings.DEFAULT.greetMs();
+      greetMs = nowMs() + (joined.isDone() ? 0 : core.greetingPauseMs(nowMs()));
       greet(view);
       if (joined.isDone()) {
         probeVoters(view);
@@ -356,11 +360,15 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       if (!voter.id().equals(parts.settings().self())
           && !view.reaches(voter.id(), voter.address())) {
         links.send(voter.address(), greeting);
-        if (joined.isDone()) {
+        if (joined.isDone() && isVoter()) {
           timers.startSingleTimer(new GreetAgain(), GREET_AGAIN);
         }
       }
     }
+  }
+
+  private boolean isVoter() {
+    return parts.voters().get().stream().anyMatch(one -> one.id().equals(parts.settings().self()));
   }
 
   /** The actor of another node. */

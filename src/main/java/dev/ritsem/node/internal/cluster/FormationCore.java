@@ -48,6 +48,9 @@ final class FormationCore {
 
   private @Nullable Long joinedMs;
 
+  /** The time of the first decision, or null. */
+  private @Nullable Long beganMs;
+
   /** Since when this node is a member of a cluster, or null. */
   private @Nullable Long memberSinceMs;
 
@@ -115,6 +118,16 @@ final class FormationCore {
         kafka.endOffset());
   }
 
+  /**
+   * The time until the next greeting. There may be hundreds of nodes without a vote, and their
+   * greetings must not keep the voters from agreeing. So they pause for a share of the time that
+   * they have waited, but not so long that the answers expire.
+   */
+  long greetingPauseMs(long nowMs) {
+    long waitedMs = settings.voter() || beganMs == null ? 0 : nowMs - beganMs;
+    return Math.max(timings.greetMs(), Math.min(waitedMs / 4, timings.freshMs() / 2));
+  }
+
   /** Whether greetings request votes now. If so, this node votes for itself. */
   boolean requestsVotes(long nowMs, MembershipView view, @Nullable String clusterId) {
     NodeAnnouncement self = announcement(view, clusterId);
@@ -166,6 +179,9 @@ final class FormationCore {
   }
 
   Decision decide(long nowMs, MembershipView view, @Nullable String clusterId) {
+    if (beganMs == null) {
+      beganMs = nowMs;
+    }
     if (view.member()) {
       formedMs = null;
       joinedMs = null;
@@ -198,7 +214,7 @@ final class FormationCore {
   }
 
   private Decision join(long nowMs, NodeAnnouncement member) {
-    if (joinedMs != null && nowMs - joinedMs < timings.joinMs()) {
+    if (joinedMs != null && nowMs - joinedMs < Math.max(timings.joinMs(), greetingPauseMs(nowMs))) {
       return new Wait(List.of());
     }
     joinedMs = nowMs;
@@ -211,6 +227,8 @@ final class FormationCore {
       return new Stay();
     }
     return fresh(nowMs)
+        // Any other member may just have joined through a node whose gossip has not arrived.
+        .filter(this::isVoter)
         .filter(other -> other.member() && !view.contains(other.id(), other.address()))
         .filter(
             other ->

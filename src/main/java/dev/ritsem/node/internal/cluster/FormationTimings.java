@@ -4,7 +4,7 @@ package dev.ritsem.node.internal.cluster;
  * The timings of cluster formation. A response on a busy machine can take seconds: if announcements
  * and votes expired sooner, such nodes would never agree.
  *
- * @param greetMs interval of greetings outside a cluster
+ * @param greetMs shortest interval of greetings outside a cluster
  * @param freshMs how long an announcement is valid
  * @param voteMs how long a vote is valid for the voter; the candidate counts it for a shorter time,
  *     because clocks drift

@@ -50,7 +50,12 @@ import scala.Option;
 public final class RemotingTls implements SSLEngineProvider {
   /** To be used with {@link #setup}. */
   public static final Config TRANSPORT =
-      ConfigFactory.parseString("akka.remote.artery.transport = tls-tcp");
+      ConfigFactory.parseString(
+          """
+          akka.remote.artery.transport = tls-tcp
+          # Each connection reads 16 of these ahead, also before it has shown a certificate.
+          akka.io.tcp.direct-buffer-size = 16 KiB
+          """);
 
   /**
    * Protocols of listeners whose nodes authenticate. Remoting has no SASL, so nodes then need

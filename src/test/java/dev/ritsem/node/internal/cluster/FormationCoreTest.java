@@ -50,6 +50,19 @@ class FormationCoreTest {
   }
 
   @Test
+  void aNodeWithoutAVoteGreetsLessOftenTheLongerItWaits() {
+    FormationCore voter = core(1, 3);
+    FormationCore broker = core(4, 3);
+    assertThat(broker.greetingPauseMs(0)).isEqualTo(TIMINGS.greetMs());
+    voter.decide(0, MembershipView.OUTSIDE, null);
+    broker.decide(0, MembershipView.OUTSIDE, null);
+
+    assertThat(broker.greetingPauseMs(4_000)).isEqualTo(1_000);
+    assertThat(broker.greetingPauseMs(3_600_000)).isLessThan(TIMINGS.freshMs());
+    assertThat(voter.greetingPauseMs(3_600_000)).isEqualTo(TIMINGS.greetMs());
+  }
+
+  @Test
   void theLowestOfAnAwakeMajorityFoundsWithItsVotes() {
     FormationCore one = core(1, 3);
     one.onAnswer(10, announcement(3, false, 0), false, 0);
@@ -148,6 +161,17 @@ class FormationCoreTest {
     assertThat(one.requestsVotes(20, MembershipView.OUTSIDE, null)).isFalse();
     assertThat(greeted(one, 30, three, true).vote()).isFalse();
     assertThat(greeted(one, 40, two, true).vote()).isTrue();
+  }
+
+  @Test
+  void anUnknownMemberWithoutAVoteIsNoSignOfAnotherCluster() {
+    FormationCore one = core(1, 3);
+    MembershipView alone = new MembershipView(true, List.of());
+    one.decide(0, alone, null);
+
+    one.onGreeting(2_000, alone, null, announcement(4, true, 2), false);
+
+    assertThat(one.decide(2_010, alone, null)).isInstanceOf(FormationCore.Stay.class);
   }
 
   @Test

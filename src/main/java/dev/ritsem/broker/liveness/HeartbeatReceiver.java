@@ -3,6 +3,8 @@ package dev.ritsem.broker.liveness;
 import akka.actor.typed.ActorRef;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,9 @@ public final class HeartbeatReceiver {
   /** Null while the controller runs on another node. */
   private volatile @Nullable ActorRef<BrokerFailureDetector.Command> detector;
 
+  /** The epochs of the brokers that have sent nothing since they crashed, for a new controller. */
+  private final Map<BrokerId, Long> crashes = new ConcurrentHashMap<>();
+
   public HeartbeatReceiver(BrokerId self, ImagePublisher images) {
     this.self = self;
     this.images = images;
@@ -24,6 +29,7 @@ public final class HeartbeatReceiver {
 
   /** Handles a heartbeat; must not block. */
   public void receive(SessionHeartbeat heartbeat, Consumer<HeartbeatResponse> responses) {
+    crashes.remove(heartbeat.broker());
     ActorRef<BrokerFailureDetector.Command> here = detector;
     if (here == null) {
       responses.accept(response(heartbeat, null));
@@ -42,6 +48,7 @@ public final class HeartbeatReceiver {
 
   /** A broker has crashed, see {@link BrokerLivenessListener#crashed}; must not block. */
   public void crashed(BrokerId broker, long brokerEpoch) {
+    crashes.put(broker, brokerEpoch);
     ActorRef<BrokerFailureDetector.Command> here = detector;
     if (here != null) {
       here.tell(new BrokerFailureDetector.BrokerCrashed(broker, brokerEpoch));
@@ -51,6 +58,9 @@ public final class HeartbeatReceiver {
   /** The controller has started on this node. */
   void open(ActorRef<BrokerFailureDetector.Command> detectorOfController) {
     detector = detectorOfController;
+    crashes.forEach(
+        (broker, epoch) ->
+            detectorOfController.tell(new BrokerFailureDetector.BrokerCrashed(broker, epoch)));
   }
 
   /** The controller has stopped on this node. */

@@ -3,6 +3,7 @@ package dev.ritsem.broker.liveness.membership;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -30,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,12 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
 
   /** The same from this node's resolver. */
   private record Lost(Set<UniqueAddress> members) implements Command {}
+
+  /** This member has seen the process of the controller of this epoch end. */
+  record ControllerEnded(long witness, int epoch) implements HostMessage {}
+
+  /** This node has seen the process of a member end. */
+  record MemberEnded(long member) implements Command {}
 
   private record MemberChanged() implements Command {}
 
@@ -134,6 +142,10 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
     this.self = parts.members().selfUid();
     this.core = new ControllerHostCore(self);
     this.cluster = Cluster.get(context.getSystem());
+    context
+        .getSystem()
+        .eventStream()
+        .tell(new EventStream.Subscribe<>(MemberEnded.class, context.getSelf().narrow()));
     this.states = context.messageAdapter(CurrentClusterState.class, Members::new);
     cluster
         .subscriptions()
@@ -150,6 +162,8 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
         .onMessage(Members.class, this::onMembers)
         .onMessage(Lost.class, this::onLost)
         .onMessage(MembersLost.class, this::onMembersLost)
+        .onMessage(MemberEnded.class, this::onMemberEnded)
+        .onMessage(ControllerEnded.class, this::onControllerEnded)
         .onMessage(ControllerAppointment.class, this::onControllerAppointment)
         .onMessage(Elected.class, this::onElected)
         .onMessage(ControllerClaim.class, this::onControllerClaim)
@@ -193,6 +207,20 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
   private Behavior<Command> onMembersLost(MembersLost lost) {
     appointSuccessor(Set.copyOf(lost.members()));
     return this;
+  }
+
+  /** After a crash, the successor need not wait until the gossip is stable. */
+  private Behavior<Command> onMemberEnded(MemberEnded ended) {
+    if (core.host().equals(Optional.of(ended.member()))) {
+      core.successor(Set.of(ended.member()))
+          .ifPresent(successor -> send(successor, new ControllerEnded(self, core.epoch())));
+    }
+    return this;
+  }
+
+  private Behavior<Command> onControllerEnded(ControllerEnded ended) {
+    core.hostEnded(ended.epoch(), ended.witness(), nowMs());
+    return follow();
   }
 
   private Behavior<Command> onControllerAppointment(ControllerAppointment appointment) {

@@ -36,6 +36,9 @@ final class ControllerHostCore {
   /** The members that have confirmed the newest claim, if that is this node's. */
   private final Set<Long> informed = new HashSet<>();
 
+  /** The members that have seen the process of the claimant end. */
+  private final Set<Long> witnesses = new HashSet<>();
+
   private long appointedUntilMs = Long.MIN_VALUE;
 
   ControllerHostCore(long self) {
@@ -52,6 +55,7 @@ final class ControllerHostCore {
     members = all;
     candidates = oldestFirst;
     informed.retainAll(all);
+    witnesses.retainAll(all);
   }
 
   /** The controller of a member has committed this epoch. Returns whether it is the newest. */
@@ -62,6 +66,7 @@ final class ControllerHostCore {
     epoch = inEpoch;
     claimant = Optional.of(member);
     informed.clear();
+    witnesses.clear();
     appointedUntilMs = Long.MIN_VALUE;
     return true;
   }
@@ -84,6 +89,19 @@ final class ControllerHostCore {
     }
   }
 
+  /**
+   * A candidate has seen the process of the host end, and takes this node for the successor. One
+   * witness may be behind a firewall, so it takes a majority of the candidates.
+   */
+  void hostEnded(int inEpoch, long witness, long nowMs) {
+    if (inEpoch == epoch && candidates.contains(witness)) {
+      witnesses.add(witness);
+      if (2 * witnesses.size() > candidates.size()) {
+        appointed(inEpoch, nowMs);
+      }
+    }
+  }
+
   /** The epoch of the newest claim. */
   int epoch() {
     return epoch;
@@ -100,12 +118,13 @@ final class ControllerHostCore {
   }
 
   /**
-   * The member to appoint; empty if the host remains.
+   * The member to appoint; empty if the host remains. Only candidates appoint, because the others
+   * may be hundreds.
    *
    * @param lost the members that the majority of the cluster has given up
    */
   Optional<Long> successor(Set<Long> lost) {
-    return host().filter(host -> !lost.contains(host)).isPresent()
+    return !candidates.contains(self) || host().filter(host -> !lost.contains(host)).isPresent()
         ? Optional.empty()
         : candidatesBesides(lost).stream().findFirst();
   }

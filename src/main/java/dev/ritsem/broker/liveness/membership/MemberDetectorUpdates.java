@@ -74,9 +74,14 @@ public final class MemberDetectorUpdates {
 
   /** Records that a broker's process has ended. */
   public void crashed(BrokerId broker) {
-    MemberDetector detector = detectorOf(broker);
-    if (detector != null) {
+    Member member = memberOf(broker);
+    MemberDetector detector = member == null ? null : watched.detectorOf(member.address());
+    if (member != null && detector != null) {
       detector.end();
+      cluster
+          .system()
+          .eventStream()
+          .publish(new ControllerHost.MemberEnded(member.uniqueAddress().longUid()));
     }
   }
 

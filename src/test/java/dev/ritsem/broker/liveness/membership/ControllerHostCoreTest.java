@@ -77,6 +77,31 @@ class ControllerHostCoreTest {
   }
 
   @Test
+  void theSuccessorTakesOverWhenMostCandidatesHaveSeenTheHostEnd() {
+    core.claimed(OLDEST, 1);
+
+    core.hostEnded(1, SELF, 0);
+    core.hostEnded(1, SELF, 0);
+    core.hostEnded(1, BROKER, 0);
+    core.hostEnded(0, YOUNGEST, 0);
+    assertThat(core.runsHere(0)).isFalse();
+
+    core.hostEnded(1, YOUNGEST, 0);
+    assertThat(core.runsHere(0)).isTrue();
+  }
+
+  @Test
+  void aWitnessCountsOnlyAgainstOneClaim() {
+    core.claimed(OLDEST, 1);
+    core.hostEnded(1, SELF, 0);
+
+    core.claimed(OLDEST, 2);
+    core.hostEnded(2, YOUNGEST, 0);
+
+    assertThat(core.runsHere(0)).isFalse();
+  }
+
+  @Test
   void aClaimIsRepeatedUntilEachMemberHasIt() {
     core.claimed(SELF, 2);
     core.confirmed(OLDEST, 2);
@@ -93,7 +118,15 @@ class ControllerHostCoreTest {
     core.membersAre(Set.of(OLDEST, SELF, YOUNGEST), List.of(OLDEST, YOUNGEST));
 
     assertThat(core.runsHere(0)).isFalse();
-    assertThat(core.successor(Set.of())).contains(OLDEST);
+  }
+
+  @Test
+  void onlyCandidatesAppoint() {
+    ControllerHostCore broker = new ControllerHostCore(BROKER);
+    broker.membersAre(Set.of(OLDEST, BROKER), List.of(OLDEST));
+
+    assertThat(broker.successor(Set.of())).isEmpty();
+    assertThat(broker.isSettled(0)).isTrue();
   }
 
   @Test

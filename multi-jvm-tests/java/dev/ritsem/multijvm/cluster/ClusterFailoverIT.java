@@ -103,6 +103,7 @@ class ClusterFailoverIT {
   void withoutAMajorityNothingIsAcknowledgedAndAllPartitionsReturnWithIt() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "majority-killed")) {
       RealNode survivor = CLUSTER.node(1);
+      int logged = survivor.log().length();
       CLUSTER.others(survivor).forEach(RealNode::kill);
       topic.awaitQuiet();
       long acknowledged = topic.load().acknowledged();
@@ -118,6 +119,7 @@ class ClusterFailoverIT {
       CLUSTER.awaitAll();
       AuditedTopic.awaitAllInSync(CLUSTER, topic.name());
       topic.audit();
+      assertThat(survivor.log().substring(logged)).doesNotContain("restarting it");
     }
   }
 }

@@ -6,7 +6,9 @@ import akka.actor.Address;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.Props;
 import akka.cluster.Cluster;
-import akka.cluster.ClusterHeartbeatSender.HeartbeatTick$;
+import akka.cluster.ClusterHeartbeatReceiver;
+import akka.cluster.ClusterHeartbeatSender.Heartbeat;
+import akka.cluster.ClusterHeartbeatSender.HeartbeatRsp;
 import akka.cluster.InternalClusterAction.GossipTick$;
 import akka.cluster.InternalClusterAction.LeaderActionsTick$;
 import akka.cluster.InternalClusterAction.ReapUnreachableTick$;
@@ -27,17 +29,25 @@ public final class ClusterInternals {
 
   private final Cluster cluster;
   private final ActorSelection membership;
-  private final ActorSelection heartbeats;
 
   public ClusterInternals(ClassicActorSystemProvider system) {
     this.cluster = Cluster.get(system);
     this.membership = system.classicSystem().actorSelection(MEMBERSHIP);
-    this.heartbeats = system.classicSystem().actorSelection(MEMBERSHIP + "/heartbeatSender");
   }
 
-  /** Sends a heartbeat to each member that this node monitors. */
-  public void sendHeartbeats() {
-    heartbeats.tell(HeartbeatTick$.MODULE$, ActorRef.noSender());
+  /** Asks a member for a sign of life. {@link #responder} reads the response. */
+  public void sendHeartbeat(Address member, ActorRef replyTo) {
+    cluster
+        .system()
+        .actorSelection(ClusterHeartbeatReceiver.path(member))
+        .tell(new Heartbeat(cluster.selfAddress(), 0, 0), replyTo);
+  }
+
+  /** The sender of a response to a heartbeat; empty for other messages. */
+  public static Optional<UniqueAddress> responder(Object message) {
+    return message instanceof HeartbeatRsp response
+        ? Optional.of(response.from())
+        : Optional.empty();
   }
 
   /** Sends the membership to one other member. */
@@ -62,6 +72,16 @@ public final class ClusterInternals {
     return OptionConverters.toJava(
         ((DefaultFailureDetectorRegistry<Address>) cluster.failureDetector())
             .failureDetector(member));
+  }
+
+  /** Starts the failure detector of a member, or counts a heartbeat for it. */
+  public void monitor(Address member) {
+    cluster.failureDetector().heartbeat(member);
+  }
+
+  /** Removes the failure detector of a member, which then counts as reachable. */
+  public void stopMonitoring(Address member) {
+    cluster.failureDetector().remove(member);
   }
 
   /** Tells a member that this node has quarantined it, which makes its resolver down it. */

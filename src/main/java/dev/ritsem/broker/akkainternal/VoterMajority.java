@@ -11,6 +11,7 @@ import dev.ritsem.base.BrokerId;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import scala.Option;
 import scala.collection.immutable.Set;
@@ -30,9 +31,12 @@ import scala.jdk.javaapi.CollectionConverters;
  *
  * <p>A member that is starved of processor time, for example while it joins, reports all others as
  * unreachable, and Akka would down the whole cluster. So Akka's decision ignores the reports of a
- * member that does not reach a majority of the voters, or is down already, or has no vote, unless
- * many such members make the same one. It also ignores the reports of a member that has fallen
- * silent since. A member without a majority downs only itself.
+ * member that does not reach a majority of the voters, or is down already, or has no vote. It also
+ * ignores the reports of a member that has fallen silent since. A member without a majority downs
+ * only itself.
+ *
+ * <p>If the processes of all missing members have ended, there is no other side. The survivors
+ * remain even without a majority, so that the others need only join them.
  *
  * <p>This class decides which members are downed, and {@link Delay} decides when.
  */
@@ -53,6 +57,9 @@ public final class VoterMajority extends DowningStrategy {
 
     /** Whether a member has been unreachable for longer than a busy machine explains. */
     boolean isMoreThanBusy();
+
+    /** Whether the processes of all unreachable members are known to have ended. */
+    boolean haveAllEnded();
   }
 
   /**
@@ -61,14 +68,19 @@ public final class VoterMajority extends DowningStrategy {
    * @param voter the role of members that can vote
    * @param nodeId finds the id among the roles of a member
    */
-  public record Roles(String voter, Function<java.util.Set<String>, Optional<BrokerId>> nodeId) {}
-
-  /**
-   * If so many members report the same one as unreachable, the reports count without a voter's. In
-   * a large cluster, nine members monitor each one, perhaps none of them a voter; with up to ten
-   * members, the voters monitor all.
-   */
-  private static final int OBSERVERS_WITHOUT_VOTER_MIN = 5;
+  public record Roles(String voter, Function<java.util.Set<String>, Optional<BrokerId>> nodeId) {
+    /**
+     * Recognizes the members that vote. Roles never change, so a spare controller has the same.
+     *
+     * @param ids of the voters; while it is empty, all members with the role count
+     */
+    public Predicate<Member> votersAmong(java.util.Set<BrokerId> ids) {
+      return member ->
+          member.hasRole(voter)
+              && (ids.isEmpty()
+                  || nodeId.apply(member.getRoles()).filter(ids::contains).isPresent());
+    }
+  }
 
   private final UniqueAddress self;
   private final Roles roles;
@@ -78,7 +90,6 @@ public final class VoterMajority extends DowningStrategy {
   /** Its members have the role of a voter only if they are among {@link #voters}. */
   private final KeepMajority majority;
 
-  /** While it is empty, all members with the role count. */
   private java.util.Set<BrokerId> voters = java.util.Set.of();
 
   /**
@@ -115,6 +126,10 @@ public final class VoterMajority extends DowningStrategy {
   }
 
   private boolean isDowningDue() {
+    if (isSurvivor()) {
+      // A firewall can make running nodes look ended, so they stay until they block a change.
+      return allMembersInDC().exists(member -> !member.status().equals(MemberStatus.up()));
+    }
     try {
       Decision decision = decide();
       Set<UniqueAddress> toDown = nodesToDown(decision);
@@ -133,7 +148,11 @@ public final class VoterMajority extends DowningStrategy {
   @Override
   public Decision decide() {
     followVoters();
-    return majority.decide();
+    return isSurvivor() ? DownUnreachable$.MODULE$ : majority.decide();
+  }
+
+  private boolean isSurvivor() {
+    return delay.haveAllEnded() && !reachesMajority(self);
   }
 
   @Override
@@ -171,13 +190,11 @@ public final class VoterMajority extends DowningStrategy {
   }
 
   /**
-   * A member for Akka's strategy. Roles never change, so a spare controller has that of a voter. A
-   * leaving member counts as up: Akka would down all members if the majority depended on it.
+   * A member for Akka's strategy, with the role only if it votes. A leaving member counts as up:
+   * Akka would down all members if the majority depended on it.
    */
   private Member counted(Member member) {
-    boolean votes =
-        voters.isEmpty()
-            || roles.nodeId().apply(member.getRoles()).filter(voters::contains).isPresent();
+    boolean votes = roles.votersAmong(voters).test(member);
     return new Member(
         member.uniqueAddress(),
         member.upNumber(),
@@ -212,9 +229,7 @@ public final class VoterMajority extends DowningStrategy {
     if (observer.equals(self)) {
       return true;
     }
-    return !isSilent(observer)
-        && ((isActiveVoter(observer) && reachesMajority(observer))
-            || isMissedByMany(report.subject()));
+    return !isSilent(observer) && isActiveVoter(observer) && reachesMajority(observer);
   }
 
   /**
@@ -224,12 +239,7 @@ public final class VoterMajority extends DowningStrategy {
   private boolean isSilent(UniqueAddress member) {
     SortedSet<Member> voting = majority.membersWithRole();
     int missing = voting.count(voter -> !reachability().isReachable(voter.uniqueAddress(), member));
-    return 2 * missing > voting.size() || isMissedByMany(member);
-  }
-
-  private boolean isMissedByMany(UniqueAddress member) {
-    return reachability().records().count(report -> report.subject().equals(member))
-        >= OBSERVERS_WITHOUT_VOTER_MIN;
+    return 2 * missing > voting.size();
   }
 
   private boolean isActiveVoter(UniqueAddress address) {

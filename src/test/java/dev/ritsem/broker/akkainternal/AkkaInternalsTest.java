@@ -1,10 +1,12 @@
 package dev.ritsem.broker.akkainternal;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.AbstractActor;
 import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
+import akka.actor.Address;
 import akka.actor.Props;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.Cluster;
@@ -58,13 +60,25 @@ class AkkaInternalsTest {
   @Test
   void ticksFormAClusterAndNoticeALostMember() {
     formCluster();
-    repeat(
-        internals::sendHeartbeats,
-        () -> internals.failureDetector(Cluster.get(second).selfAddress()).isPresent());
+    Address other = Cluster.get(second).selfAddress();
 
-    TestKit.shutdownActorSystem(second);
-
+    internals.monitor(other);
+    assertThat(internals.failureDetector(other)).isPresent();
     repeat(internals::markUnreachable, () -> !cluster.state().getUnreachable().isEmpty());
+
+    internals.stopMonitoring(other);
+    repeat(internals::markUnreachable, () -> cluster.state().getUnreachable().isEmpty());
+  }
+
+  @Test
+  void aMemberRespondsToAHeartbeat() {
+    formCluster();
+    TestKit probe = new TestKit(first);
+
+    internals.sendHeartbeat(Cluster.get(second).selfAddress(), probe.getRef());
+
+    assertThat(ClusterInternals.responder(probe.receiveOne(LIMIT)))
+        .contains(Cluster.get(second).selfUniqueAddress());
   }
 
   @Test

@@ -41,6 +41,8 @@ public final class DowningByMajority extends DowningProvider {
   /** Replaced once, too. */
   private volatile Consumer<Set<UniqueAddress>> onLost = lost -> {};
 
+  private volatile boolean isStarting = true;
+
   public DowningByMajority(ActorSystem system) {
     this.system = system;
   }
@@ -54,6 +56,13 @@ public final class DowningByMajority extends DowningProvider {
       akka.actor.typed.ActorSystem<?> system, Supplier<Set<BrokerId>> voters) {
     if (Cluster.get(system).downingProvider() instanceof DowningByMajority provider) {
       provider.voters = voters;
+    }
+  }
+
+  /** The node serves clients, so {@link DowningDelay} no longer makes allowance for its start. */
+  public static void nodeHasStarted(akka.actor.typed.ActorSystem<?> system) {
+    if (Cluster.get(system).downingProvider() instanceof DowningByMajority provider) {
+      provider.isStarting = false;
     }
   }
 
@@ -83,6 +92,7 @@ public final class DowningByMajority extends DowningProvider {
             system.settings().config().getDuration(STABLE_AFTER),
             system.settings().config().getDuration(REMOVAL_TIMEOUT),
             WatchedMembers.of(cluster)::hasEnded,
+            () -> isStarting,
             lost -> onLost.accept(lost),
             SystemClock.INSTANCE::nanoTime);
     return Option.apply(
@@ -93,7 +103,9 @@ public final class DowningByMajority extends DowningProvider {
                 cluster.selfUniqueAddress(),
                 ROLES,
                 () -> voters.get(),
-                delay)));
+                delay),
+            () -> ROLES.votersAmong(voters.get()),
+            () -> isStarting));
   }
 
   private FiniteDuration duration(String path) {

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -28,7 +29,9 @@ import java.util.function.Predicate;
  * </ul>
  *
  * <p>While a member joins, nodes are starting, and may fall silent for lack of processor time. The
- * join then waits for {@link #BUSY_NANOS}, and so does the restart of a minority.
+ * join then waits for {@link #BUSY_NANOS}, and so does the restart of a minority. A node that is
+ * starting itself has no clients to hurry for, and may be the slow one. For {@link
+ * #STARTING_NANOS}, it downs only members that have ended.
  *
  * <p>Until it is downed, a member is <em>lost</em>, and a controller on it is replaced ({@link
  * ControllerHost}).
@@ -37,13 +40,14 @@ final class DowningDelay implements VoterMajority.Delay {
   /** The longest silence that a busy machine explains. */
   private static final long BUSY_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private static final Set<MemberStatus> JOINING =
-      Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
+  /** The same while this node starts, perhaps together with all others. */
+  private static final long STARTING_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final UniqueAddress self;
   private final long stableNanos;
   private final long timeoutNanos;
   private final Predicate<Address> hasEnded;
+  private final BooleanSupplier isStarting;
   private final Consumer<Set<UniqueAddress>> onLost;
   private final LongSupplier nanoTime;
 
@@ -57,6 +61,7 @@ final class DowningDelay implements VoterMajority.Delay {
    * @param stable how long the reachability must be unchanged before a member is lost
    * @param timeout how long a member may be unreachable
    * @param hasEnded whether the process of a member is known to have ended
+   * @param isStarting whether this node does not serve clients yet
    * @param onLost gets the lost members whenever their downing is put off
    */
   DowningDelay(
@@ -64,6 +69,7 @@ final class DowningDelay implements VoterMajority.Delay {
       Duration stable,
       Duration timeout,
       Predicate<Address> hasEnded,
+      BooleanSupplier isStarting,
       Consumer<Set<UniqueAddress>> onLost,
       LongSupplier nanoTime) {
     this.self = self;
@@ -71,6 +77,7 @@ final class DowningDelay implements VoterMajority.Delay {
     this.onLost = onLost;
     this.timeoutNanos = timeout.toNanos();
     this.hasEnded = hasEnded;
+    this.isStarting = isStarting;
     this.nanoTime = nanoTime;
   }
 
@@ -101,10 +108,8 @@ final class DowningDelay implements VoterMajority.Delay {
    */
   @Override
   public boolean isOver(Set<UniqueAddress> toDown, Collection<Member> members) {
-    boolean isAnyJoining = members.stream().anyMatch(member -> JOINING.contains(member.status()));
     boolean isOver =
-        (isAnyJoining ? isMoreThanBusy() : toDown.contains(self))
-            || members.stream().anyMatch(DowningDelay::isDeparting)
+        isUrgent(toDown, members)
             || toDown.stream().allMatch(member -> hasEnded.test(member.address()))
             || toDown.stream().anyMatch(this::hasTimedOut);
     if (!isOver && !toDown.contains(self) && nanoTime.getAsLong() - changedAt >= stableNanos) {
@@ -113,15 +118,30 @@ final class DowningDelay implements VoterMajority.Delay {
     return isOver;
   }
 
+  private boolean isUrgent(Set<UniqueAddress> toDown, Collection<Member> members) {
+    boolean isAnyJoining = members.stream().anyMatch(WatchRule::isJoining);
+    boolean isAnyDeparting = members.stream().anyMatch(DowningDelay::isDeparting);
+    if (isStarting.getAsBoolean()) {
+      return (isAnyJoining || isAnyDeparting || toDown.contains(self)) && isMoreThanBusy();
+    }
+    return isAnyDeparting || (isAnyJoining ? isMoreThanBusy() : toDown.contains(self));
+  }
+
   @Override
   public boolean isMoreThanBusy() {
     long now = nanoTime.getAsLong();
+    long busyNanos = isStarting.getAsBoolean() ? STARTING_NANOS : BUSY_NANOS;
     return unreachableSince.values().stream()
-        .anyMatch(since -> now - since >= Math.min(BUSY_NANOS, timeoutNanos));
+        .anyMatch(since -> now - since >= Math.min(busyNanos, timeoutNanos));
+  }
+
+  @Override
+  public boolean haveAllEnded() {
+    return unreachableSince.keySet().stream().allMatch(member -> hasEnded.test(member.address()));
   }
 
   private static boolean isDeparting(Member member) {
-    return !member.status().equals(MemberStatus.up()) && !JOINING.contains(member.status());
+    return !member.status().equals(MemberStatus.up()) && !WatchRule.isJoining(member);
   }
 
   private boolean hasTimedOut(UniqueAddress member) {

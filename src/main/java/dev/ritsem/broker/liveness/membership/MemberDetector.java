@@ -29,6 +29,9 @@ public final class MemberDetector implements FailureDetector {
   /** The time since the last heartbeat, up to {@link #observedAt} and without pauses. */
   private long silentNanos;
 
+  /** The value of {@link #silentNanos} at which the next heartbeat is requested. */
+  private long requestAtNanos;
+
   private long observedAt;
   private boolean monitored;
   private boolean ended;
@@ -59,13 +62,21 @@ public final class MemberDetector implements FailureDetector {
   public synchronized void heartbeat() {
     observedAt = nanoTime.getAsLong();
     silentNanos = 0;
+    requestAtNanos = quietNanos;
     ended = false;
     monitored = true;
   }
 
-  /** Whether a heartbeat should be requested. */
-  synchronized boolean isQuiet() {
-    return monitored && observeSilence() >= quietNanos;
+  /**
+   * Whether to request a heartbeat now. Requests are at least half of {@link #QUIET} apart, because
+   * a silent member may be overloaded.
+   */
+  synchronized boolean takeRequest() {
+    if (!monitored || observeSilence() < requestAtNanos) {
+      return false;
+    }
+    requestAtNanos = silentNanos + quietNanos / 2;
+    return true;
   }
 
   /** Records that the member has ended: its process has exited, or it was downed. */

@@ -27,6 +27,9 @@ public record MembershipTimings(
    */
   private static final Duration AT_REST = Duration.ofSeconds(5);
 
+  /** The interval of Akka's own heartbeats, which would not follow {@link WatchRule}. */
+  private static final Duration NEVER = Duration.ofDays(200);
+
   /** The initial delay of Akka's periodic tasks. */
   private static final Duration AT_FIRST = Duration.ofMillis(250);
 
@@ -70,9 +73,9 @@ public record MembershipTimings(
             MemberDetector.SILENCE,
             silence,
             "heartbeat-interval",
-            AT_REST,
-            // For a member that has never sent a heartbeat.
-            "expected-response-after",
-            quiet));
+            NEVER,
+            // Akka would remove the detector of a member that drops out of a smaller ring.
+            "monitored-by-nr-of-members",
+            Integer.MAX_VALUE));
   }
 }

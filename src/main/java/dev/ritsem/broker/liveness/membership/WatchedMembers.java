@@ -5,7 +5,7 @@ import akka.cluster.Cluster;
 import dev.ritsem.broker.akkainternal.ClusterInternals;
 import org.jspecify.annotations.Nullable;
 
-/** The members that this node monitors for Akka Cluster, at most nine. Thread-safe. */
+/** The members that this node monitors for Akka Cluster ({@link WatchRule}). Thread-safe. */
 record WatchedMembers(ClusterInternals cluster) {
   static WatchedMembers of(Cluster cluster) {
     return new WatchedMembers(new ClusterInternals(cluster.system()));
@@ -16,6 +16,12 @@ record WatchedMembers(ClusterInternals cluster) {
     return cluster.failureDetector(member).orElse(null) instanceof MemberDetector detector
         ? detector
         : null;
+  }
+
+  /** Whether this node has no evidence against a member. */
+  boolean isAvailable(Address member) {
+    MemberDetector detector = detectorOf(member);
+    return detector == null || detector.isAvailable();
   }
 
   /** Whether a member is known to have ended. */

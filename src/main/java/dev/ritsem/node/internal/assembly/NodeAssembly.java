@@ -394,6 +394,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       await(control.ready(replicas::following));
     }
     server.serve(dispatcher);
+    control.started();
     await(CompletableFuture.allOf(authorizerReady.values().toArray(new CompletableFuture<?>[0])));
     server.serveControllerListener(
         new RequestDispatcher(handlers.ofControllerListener(nodeId, images), services));

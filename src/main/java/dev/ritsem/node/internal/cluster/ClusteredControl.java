@@ -543,6 +543,11 @@ public final class ClusteredControl implements NodeControl {
   }
 
   @Override
+  public void started() {
+    DowningByMajority.nodeHasStarted(system);
+  }
+
+  @Override
   public CompletionStage<Done> leave() {
     CompletableFuture<Done> left = session.leave(LEAVE_LIMIT).toCompletableFuture();
     stopWaitingWithoutMajority(left, new HandOverWait(heartbeats::stays));

@@ -79,6 +79,9 @@ public interface NodeControl {
    */
   CompletionStage<Done> ready(LongFunction<CompletionStage<Done>> following);
 
+  /** The node serves clients from now on. */
+  default void started() {}
+
   /** Hands over the node's leaderships before it stops. */
   CompletionStage<Done> leave();
 

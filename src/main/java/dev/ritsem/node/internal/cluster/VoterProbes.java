@@ -17,8 +17,8 @@ final class VoterProbes {
   /** Voters that respond are probed in one of so many rounds. */
   static final int ROUNDS_PER_PROBE = 4;
 
-  /** In a row. Far longer than the resolver takes. */
-  static final int FAILURES_MAX = 5;
+  /** In a row. Far longer than the resolver takes, or a voter needs to restart after a crash. */
+  static final int FAILURES_MAX = 10;
 
   /** Without zeros. */
   private final Map<BrokerId, Integer> failures = new HashMap<>();

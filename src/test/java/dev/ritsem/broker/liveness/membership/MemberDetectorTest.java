@@ -16,10 +16,10 @@ class MemberDetectorTest {
   void aMemberWithoutHeartbeatsIsProbedAndThenUnreachable() {
     detector.heartbeat();
     clock.advanceMs(799);
-    assertThat(detector.isQuiet()).isFalse();
+    assertThat(detector.takeRequest()).isFalse();
 
     clock.advanceMs(1);
-    assertThat(detector.isQuiet()).isTrue();
+    assertThat(detector.takeRequest()).isTrue();
     assertThat(detector.isAvailable()).isTrue();
 
     runFor(1_500);
@@ -28,8 +28,20 @@ class MemberDetectorTest {
     assertThat(detector.isAvailable()).isFalse();
 
     detector.heartbeat();
-    assertThat(detector.isQuiet()).isFalse();
+    assertThat(detector.takeRequest()).isFalse();
     assertThat(detector.isAvailable()).isTrue();
+  }
+
+  @Test
+  void aQuietMemberIsNotFloodedWithRequests() {
+    detector.heartbeat();
+    runFor(800);
+    assertThat(detector.takeRequest()).isTrue();
+
+    runFor(300);
+    assertThat(detector.takeRequest()).isFalse();
+    runFor(100);
+    assertThat(detector.takeRequest()).isTrue();
   }
 
   @Test
@@ -37,7 +49,7 @@ class MemberDetectorTest {
     detector.heartbeat();
     clock.advanceMs(30_000);
     assertThat(detector.isAvailable()).isTrue();
-    assertThat(detector.isQuiet()).isTrue();
+    assertThat(detector.takeRequest()).isTrue();
 
     runFor(1_600);
     assertThat(detector.isAvailable()).isFalse();
@@ -47,7 +59,7 @@ class MemberDetectorTest {
   void aMemberWithoutAnyHeartbeatIsNotUnreachable() {
     clock.advanceMs(10_000);
     assertThat(detector.isMonitoring()).isFalse();
-    assertThat(detector.isQuiet()).isFalse();
+    assertThat(detector.takeRequest()).isFalse();
     assertThat(detector.isAvailable()).isTrue();
   }
 

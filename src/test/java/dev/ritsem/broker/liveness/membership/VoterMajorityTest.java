@@ -35,10 +35,13 @@ class VoterMajorityTest {
 
   private static final int STABLE_MS = 1_000;
   private static final int BUSY_MS = 10_000;
+  private static final int STARTING_MS = 30_000;
   private static final int TIMEOUT_MS = 60_000;
 
   /** Empty until they are known. */
   private Set<BrokerId> voters = Set.of();
+
+  private boolean isStarting;
 
   private final ManualClock clock = new ManualClock(0);
   private final Set<Address> ended = new HashSet<>();
@@ -165,7 +168,7 @@ class VoterMajorityTest {
   }
 
   @Test
-  void manyMembersWithoutAVoteAreBelieved() {
+  void manyStarvedMembersWithoutAVoteDownNoVoter() {
     Reachability missed = Reachability.empty();
     for (int number = 4; number < 9; number++) {
       majority.add(broker(address(number)));
@@ -174,7 +177,7 @@ class VoterMajorityTest {
     majority.addUnreachable(member(THIRD, MemberStatus.up()));
     majority.setReachability(missed);
 
-    assertThat(downed()).containsExactly(THIRD);
+    assertThat(downed()).isEmpty();
   }
 
   @Test
@@ -300,6 +303,30 @@ class VoterMajorityTest {
     assertThat(downedNow()).contains(SELF);
   }
 
+  @Test
+  void aStartingNodeIsInNoHurryToDownItself() {
+    isStarting = true;
+    miss(SECOND, THIRD);
+    clock.advanceMs(STARTING_MS - 1);
+    assertThat(downedNow()).isEmpty();
+
+    clock.advanceMs(1);
+    assertThat(downedNow()).containsExactly(SELF);
+  }
+
+  @Test
+  void aStartingNodeDoesNotDownSlowMembersForAnotherOnesRemoval() {
+    isStarting = true;
+    majority.add(broker(FOURTH).copy(MemberStatus.down()));
+    miss(THIRD);
+    clock.advanceMs(STARTING_MS - 1);
+    assertThat(downedNow()).isEmpty();
+    assertThat(lost).containsExactly(THIRD);
+
+    ended.add(THIRD.address());
+    assertThat(downedNow()).containsExactly(THIRD);
+  }
+
   /** The reports of five nodes that have started together on two processors. */
   @Test
   void contradictoryReportsDownNoMemberThatMayBeBusy() {
@@ -373,6 +400,25 @@ class VoterMajorityTest {
   }
 
   @Test
+  void theSurvivorOfACrashedMajorityRemainsUntilOneReturns() {
+    ended.addAll(Set.of(SECOND.address(), THIRD.address()));
+    miss(SECOND, THIRD);
+    clock.advanceMs(TIMEOUT_MS);
+    assertThat(downedNow()).isEmpty();
+
+    majority.addUnreachable(member(SECOND, MemberStatus.down()));
+    assertThat(downedNow()).containsExactly(THIRD);
+  }
+
+  @Test
+  void aMinorityThatMayHaveAnotherSideDownsItself() {
+    ended.add(SECOND.address());
+    miss(SECOND, THIRD);
+
+    assertThat(downedNow()).containsExactly(SELF);
+  }
+
+  @Test
   void aLeavingVoterStillCountsForTheMajority() {
     VoterMajority ofSecond =
         new VoterMajority(
@@ -423,6 +469,7 @@ class VoterMajorityTest {
         Duration.ofMillis(STABLE_MS),
         Duration.ofMillis(timeoutMs),
         ended::contains,
+        () -> isStarting,
         lost::addAll,
         clock::nanoTime);
   }

@@ -81,7 +81,7 @@ final class Charts {
   }
 
   private void latency() throws IOException {
-    Results runs = results.of("e2e share=0");
+    Results runs = results.of("e2e share=0 receive_buffer=default");
     List<Integer> rates =
         runs.lines().stream()
             .map(line -> line.get("parameters").get("rate").asInt())

@@ -78,9 +78,8 @@ final class ManyNodesScenario {
 
   private void createTopics() throws Exception {
     for (String topic : topics) {
-      Topics.begin(topic, PARTITIONS_PER_TOPIC, REPLICAS);
+      awaitWritable(topic, Topics.begin(topic, PARTITIONS_PER_TOPIC, REPLICAS));
     }
-    awaitWritable();
   }
 
   private void idle(int seconds) throws Exception {
@@ -118,10 +117,14 @@ final class ManyNodesScenario {
   private void awaitWritable() throws InterruptedException {
     long start = System.nanoTime();
     for (String topic : topics) {
-      if (Double.isNaN(
-          Writability.await(topic, PARTITIONS_PER_TOPIC, start, STEP_LIMIT_S).allS())) {
-        throw new IllegalStateException(topic + " is not writable");
-      }
+      awaitWritable(topic, start);
+    }
+  }
+
+  private static void awaitWritable(String topic, long startNanos) throws InterruptedException {
+    if (Double.isNaN(
+        Writability.await(topic, PARTITIONS_PER_TOPIC, startNanos, STEP_LIMIT_S).allS())) {
+      throw new IllegalStateException(topic + " is not writable");
     }
   }
 

@@ -307,20 +307,23 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     for (ClusterSettings.VoterAddress voter : probes.nextRound(members)) {
       getContext()
           .pipeToSelf(
-              links.probe(voter.address(), TICK_AS_MEMBER),
+              links.probe(voter.address(), TICK_AS_MEMBER.multipliedBy(VoterProbes.UNANSWERED_MAX)),
               (found, failure) -> new VoterProbed(voter.id(), failure == null));
     }
   }
 
   private Behavior<Command> onVoterProbed(VoterProbed probed) {
-    probes.onProbed(probed.voter(), probed.hasResponded());
+    if (probed.hasResponded()) {
+      probes.responded(probed.voter());
+      return this;
+    }
     if (!probes.isCutOff(parts.voters().get().size())) {
       return this;
     }
     logger.warn(
         "No response for {} s from {}, a majority of the voters. This node has probably been"
             + " removed; restarting to rejoin",
-        VoterProbes.FAILURES_MAX * TICK_AS_MEMBER.toSeconds(),
+        VoterProbes.UNANSWERED_MAX * TICK_AS_MEMBER.toSeconds(),
         MissingNodes.named(probes.silent()));
     return leave();
   }

@@ -18,10 +18,10 @@ final class VoterProbes {
   static final int ROUNDS_PER_PROBE = 4;
 
   /** In a row. Far longer than the resolver takes, or a voter needs to restart after a crash. */
-  static final int FAILURES_MAX = 10;
+  static final int UNANSWERED_MAX = 10;
 
-  /** Without zeros. */
-  private final Map<BrokerId, Integer> failures = new HashMap<>();
+  /** The probes since each voter's last response. Without zeros. */
+  private final Map<BrokerId, Integer> unanswered = new HashMap<>();
 
   private int rounds;
 
@@ -31,17 +31,17 @@ final class VoterProbes {
    * @param members the other voters that are members for this node
    */
   List<VoterAddress> nextRound(List<VoterAddress> members) {
-    failures.keySet().retainAll(members.stream().map(VoterAddress::id).toList());
+    unanswered.keySet().retainAll(members.stream().map(VoterAddress::id).toList());
     rounds = (rounds + 1) % ROUNDS_PER_PROBE;
-    return members.stream().filter(one -> rounds == 0 || failures.containsKey(one.id())).toList();
+    List<VoterAddress> probed =
+        members.stream().filter(one -> rounds == 0 || unanswered.containsKey(one.id())).toList();
+    probed.forEach(one -> unanswered.merge(one.id(), 1, Integer::sum));
+    return probed;
   }
 
-  void onProbed(BrokerId voter, boolean hasResponded) {
-    if (hasResponded) {
-      failures.remove(voter);
-    } else {
-      failures.merge(voter, 1, Integer::sum);
-    }
+  /** A response counts however late it is, because a slow voter has not removed this node. */
+  void responded(BrokerId voter) {
+    unanswered.remove(voter);
   }
 
   /**
@@ -53,10 +53,10 @@ final class VoterProbes {
     return 2 * silent().size() > voters;
   }
 
-  /** The voters that have not responded to the last {@link #FAILURES_MAX} probes, by id. */
+  /** The voters that have not responded to the last {@link #UNANSWERED_MAX} probes, by id. */
   List<BrokerId> silent() {
-    return failures.entrySet().stream()
-        .filter(voter -> voter.getValue() >= FAILURES_MAX)
+    return unanswered.entrySet().stream()
+        .filter(voter -> voter.getValue() >= UNANSWERED_MAX)
         .map(Map.Entry::getKey)
         .sorted(Comparator.comparingInt(BrokerId::value))
         .toList();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class VoterProbesTest {
   private static final int VOTERS = 3;
-  private static final int ROUNDS = VoterProbes.ROUNDS_PER_PROBE + VoterProbes.FAILURES_MAX - 1;
+  private static final int ROUNDS = VoterProbes.ROUNDS_PER_PROBE + VoterProbes.UNANSWERED_MAX - 1;
   private static final List<VoterAddress> OTHERS = List.of(voter(1), voter(2));
 
   private final VoterProbes probes = new VoterProbes();
@@ -32,6 +32,15 @@ class VoterProbesTest {
   }
 
   @Test
+  void aLateResponseCounts() {
+    run(ROUNDS - 1, OTHERS, Set.of());
+    probes.responded(new BrokerId(1));
+
+    run(2, OTHERS, Set.of());
+    assertThat(probes.isCutOff(VOTERS)).isFalse();
+  }
+
+  @Test
   void votersThatHaveLeftDoNotCount() {
     run(ROUNDS - 1, OTHERS, Set.of());
     run(ROUNDS, List.of(voter(1)), Set.of());
@@ -40,9 +49,10 @@ class VoterProbesTest {
 
   private void run(int rounds, List<VoterAddress> members, Set<Integer> responding) {
     for (int round = 0; round < rounds; round++) {
-      probes
-          .nextRound(members)
-          .forEach(one -> probes.onProbed(one.id(), responding.contains(one.id().value())));
+      probes.nextRound(members).stream()
+          .map(VoterAddress::id)
+          .filter(id -> responding.contains(id.value()))
+          .forEach(probes::responded);
     }
   }
 

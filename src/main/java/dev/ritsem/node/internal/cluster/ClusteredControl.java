@@ -148,6 +148,8 @@ public final class ClusteredControl implements NodeControl {
   /** Whether this node has formed the cluster, and so has the newest of a majority's metadata. */
   private volatile boolean founder;
 
+  private volatile boolean hasStarted;
+
   /**
    * The dependencies provided by the node.
    *
@@ -208,7 +210,7 @@ public final class ClusteredControl implements NodeControl {
         new EmptyVoters(
             () -> VotersImage.idsIn(parts.images().current(), voters),
             () -> parts.images().current().version(),
-            () -> parts.directories().clusterId().isPresent());
+            () -> hasStarted || parts.directories().clusterId().isPresent());
     CompletionStage<Done> formed =
         ClusterFormation.start(
             system,
@@ -544,6 +546,7 @@ public final class ClusteredControl implements NodeControl {
 
   @Override
   public void started() {
+    hasStarted = true;
     DowningByMajority.nodeHasStarted(system);
   }
 

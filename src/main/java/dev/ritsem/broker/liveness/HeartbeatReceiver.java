@@ -58,9 +58,12 @@ public final class HeartbeatReceiver {
   /** The controller has started on this node. */
   void open(ActorRef<BrokerFailureDetector.Command> detectorOfController) {
     detector = detectorOfController;
-    crashes.forEach(
-        (broker, epoch) ->
-            detectorOfController.tell(new BrokerFailureDetector.BrokerCrashed(broker, epoch)));
+    // Older reports may be false alarms, which a node without heartbeats never finds out.
+    BrokerId predecessor = images.current().controllerId();
+    Long epoch = predecessor == null ? null : crashes.get(predecessor);
+    if (predecessor != null && epoch != null) {
+      detectorOfController.tell(new BrokerFailureDetector.BrokerCrashed(predecessor, epoch));
+    }
   }
 
   /** The controller has stopped on this node. */

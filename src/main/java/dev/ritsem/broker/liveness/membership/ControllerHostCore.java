@@ -1,7 +1,9 @@
 package dev.ritsem.broker.liveness.membership;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,6 +22,9 @@ final class ControllerHostCore {
   /** The time after which a node gives up an appointment that is not repeated. */
   static final long APPOINTMENT_MS = 30_000;
 
+  /** Reports further apart than this are separate false alarms. */
+  static final long WITNESS_MS = 5_000;
+
   private static final int NO_EPOCH = -1;
 
   private final long self;
@@ -36,8 +41,8 @@ final class ControllerHostCore {
   /** The members that have confirmed the newest claim, if that is this node's. */
   private final Set<Long> informed = new HashSet<>();
 
-  /** The members that have seen the process of the claimant end. */
-  private final Set<Long> witnesses = new HashSet<>();
+  /** When members have reported the end of the claimant's process. */
+  private final Map<Long, Long> witnesses = new HashMap<>();
 
   private long appointedUntilMs = Long.MIN_VALUE;
 
@@ -55,7 +60,6 @@ final class ControllerHostCore {
     members = all;
     candidates = oldestFirst;
     informed.retainAll(all);
-    witnesses.retainAll(all);
   }
 
   /** The controller of a member has committed this epoch. Returns whether it is the newest. */
@@ -95,7 +99,8 @@ final class ControllerHostCore {
    */
   void hostEnded(int inEpoch, long witness, long nowMs) {
     if (inEpoch == epoch && candidates.contains(witness)) {
-      witnesses.add(witness);
+      witnesses.values().removeIf(atMs -> nowMs - atMs >= WITNESS_MS);
+      witnesses.put(witness, nowMs);
       if (2 * witnesses.size() > candidates.size()) {
         appointed(inEpoch, nowMs);
       }

@@ -91,6 +91,16 @@ class ControllerHostCoreTest {
   }
 
   @Test
+  void separateFalseAlarmsDoNotAddUp() {
+    core.claimed(OLDEST, 1);
+
+    core.hostEnded(1, SELF, 0);
+    core.hostEnded(1, YOUNGEST, ControllerHostCore.WITNESS_MS);
+
+    assertThat(core.runsHere(ControllerHostCore.WITNESS_MS)).isFalse();
+  }
+
+  @Test
   void aWitnessCountsOnlyAgainstOneClaim() {
     core.claimed(OLDEST, 1);
     core.hostEnded(1, SELF, 0);

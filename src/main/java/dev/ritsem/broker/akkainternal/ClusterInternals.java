@@ -6,12 +6,13 @@ import akka.actor.Address;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.Props;
 import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterHeartbeatReceiver;
 import akka.cluster.ClusterHeartbeatSender.Heartbeat;
 import akka.cluster.ClusterHeartbeatSender.HeartbeatRsp;
-import akka.cluster.InternalClusterAction.GossipTick$;
 import akka.cluster.InternalClusterAction.LeaderActionsTick$;
 import akka.cluster.InternalClusterAction.ReapUnreachableTick$;
+import akka.cluster.InternalClusterAction.SendGossipTo;
 import akka.cluster.UniqueAddress;
 import akka.cluster.sbr.SplitBrainResolver;
 import akka.remote.DefaultFailureDetectorRegistry;
@@ -50,9 +51,14 @@ public final class ClusterInternals {
         : Optional.empty();
   }
 
-  /** Sends the membership to one other member. */
-  public void gossip() {
-    membership.tell(GossipTick$.MODULE$, ActorRef.noSender());
+  /** Sends the membership to a member, unless this node misses it. */
+  public void gossipTo(Address member) {
+    membership.tell(new SendGossipTo(member), ActorRef.noSender());
+  }
+
+  /** Whether an event says only who has seen the membership. */
+  public static boolean isOnlySeen(ClusterEvent.ClusterDomainEvent event) {
+    return event instanceof ClusterEvent.SeenChanged;
   }
 
   /** Marks the members as unreachable that the failure detectors suspect. */

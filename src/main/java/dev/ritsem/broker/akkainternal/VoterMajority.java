@@ -55,11 +55,11 @@ public final class VoterMajority extends DowningStrategy {
     /** Whether these members are to be downed now. */
     boolean isOver(java.util.Set<UniqueAddress> toDown, Collection<Member> members);
 
-    /** Whether a member has been unreachable for longer than a busy machine explains. */
-    boolean isMoreThanBusy();
+    /** Whether a member has been unreachable for as long as any may be. */
+    boolean hasAnyTimedOut();
 
-    /** Whether the processes of all unreachable members are known to have ended. */
-    boolean haveAllEnded();
+    /** Whether the processes of all unreachable members have ended, and may return soon. */
+    boolean haveAllJustEnded();
   }
 
   /**
@@ -141,7 +141,7 @@ public final class VoterMajority extends DowningStrategy {
           && delay.isOver(
               CollectionConverters.asJava(toDown), CollectionConverters.asJava(allMembersInDC()));
     } catch (IllegalStateException contradiction) {
-      return delay.isMoreThanBusy(); // the resolver downs all members then
+      return delay.hasAnyTimedOut(); // the resolver downs all members then
     }
   }
 
@@ -152,7 +152,8 @@ public final class VoterMajority extends DowningStrategy {
   }
 
   private boolean isSurvivor() {
-    return delay.haveAllEnded() && !reachesMajority(self);
+    // A report about this member shows that another side is alive.
+    return delay.haveAllJustEnded() && !reachesMajority(self) && reachability().isReachable(self);
   }
 
   @Override

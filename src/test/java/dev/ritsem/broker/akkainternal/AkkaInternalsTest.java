@@ -135,7 +135,7 @@ class AkkaInternalsTest {
     Cluster.get(second).join(cluster.selfAddress());
     repeat(
         () -> {
-          internals.gossip();
+          internals.gossipTo(Cluster.get(second).selfAddress());
           internals.runLeaderActions();
         },
         () -> membersUp() == 2);

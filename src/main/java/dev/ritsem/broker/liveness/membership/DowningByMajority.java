@@ -104,8 +104,8 @@ public final class DowningByMajority extends DowningProvider {
                 ROLES,
                 () -> voters.get(),
                 delay),
-            () -> ROLES.votersAmong(voters.get()),
-            () -> isStarting));
+            new MembershipTickScheduler.Parts(
+                () -> ROLES.votersAmong(voters.get()), () -> isStarting, SystemClock.INSTANCE)));
   }
 
   private FiniteDuration duration(String path) {

@@ -128,7 +128,11 @@ final class DowningDelay implements VoterMajority.Delay {
   }
 
   @Override
-  public boolean isMoreThanBusy() {
+  public boolean hasAnyTimedOut() {
+    return unreachableSince.keySet().stream().anyMatch(this::hasTimedOut);
+  }
+
+  private boolean isMoreThanBusy() {
     long now = nanoTime.getAsLong();
     long busyNanos = isStarting.getAsBoolean() ? STARTING_NANOS : BUSY_NANOS;
     return unreachableSince.values().stream()
@@ -136,8 +140,9 @@ final class DowningDelay implements VoterMajority.Delay {
   }
 
   @Override
-  public boolean haveAllEnded() {
-    return unreachableSince.keySet().stream().allMatch(member -> hasEnded.test(member.address()));
+  public boolean haveAllJustEnded() {
+    return unreachableSince.keySet().stream()
+        .allMatch(member -> hasEnded.test(member.address()) && !hasTimedOut(member));
   }
 
   private static boolean isDeparting(Member member) {

@@ -66,9 +66,9 @@ public final class MemberDetectorUpdates {
 
   /** Records a message of a broker. */
   public void received(BrokerId broker) {
-    MemberDetector detector = detectorOf(broker);
-    if (detector != null) {
-      detector.heartbeat();
+    Member member = memberOf(broker);
+    if (member != null) {
+      watched.cluster().monitor(member.address());
     }
   }
 
@@ -83,11 +83,6 @@ public final class MemberDetectorUpdates {
           .eventStream()
           .publish(new ControllerHost.MemberEnded(member.uniqueAddress().longUid()));
     }
-  }
-
-  private @Nullable MemberDetector detectorOf(BrokerId broker) {
-    Member member = memberOf(broker);
-    return member == null ? null : watched.detectorOf(member.address());
   }
 
   private @Nullable Member memberOf(BrokerId broker) {

@@ -30,6 +30,9 @@ public record MembershipTimings(
   /** The interval of Akka's own heartbeats, which would not follow {@link WatchRule}. */
   private static final Duration NEVER = Duration.ofDays(200);
 
+  /** The interval of Akka's gossip to a random member, a fallback for {@link GossipCore}. */
+  private static final Duration RANDOM_GOSSIP = Duration.ofSeconds(30);
+
   /** The initial delay of Akka's periodic tasks. */
   private static final Duration AT_FIRST = Duration.ofMillis(250);
 
@@ -45,6 +48,14 @@ public record MembershipTimings(
     };
   }
 
+  /**
+   * The timings of a node without the controller role. Its reports down only itself, and hundreds
+   * of them would swamp a voter that is slow already.
+   */
+  public MembershipTimings patient() {
+    return new MembershipTimings(Duration.ofSeconds(4), Duration.ofSeconds(12), stable, removal);
+  }
+
   public Config config() {
     return ConfigFactory.parseMap(
             Map.of(
@@ -53,7 +64,7 @@ public record MembershipTimings(
                 DowningByMajority.REMOVAL_TIMEOUT,
                 removal,
                 "akka.cluster.gossip-interval",
-                AT_REST,
+                RANDOM_GOSSIP,
                 "akka.cluster.leader-actions-interval",
                 AT_REST,
                 "akka.cluster.unreachable-nodes-reaper-interval",

@@ -39,11 +39,17 @@ final class WatchRule {
 
   /**
    * The same for a starting node. No broker heartbeats flow yet, and all nodes may be starting at
-   * once, so only the voters monitor each other.
+   * once, so only the voters monitor each other. A downed member is removed only when it is found
+   * unreachable.
    */
   static List<Member> watchedAtStartBy(
       Member self, List<Member> members, Predicate<Member> isVoter) {
-    return isVoter.test(self) ? others(self, members).stream().filter(isVoter).toList() : List.of();
+    return others(self, members).stream()
+        .filter(
+            member ->
+                member.status().equals(MemberStatus.down())
+                    || (isVoter.test(self) && isVoter.test(member)))
+        .toList();
   }
 
   private static List<Member> others(Member self, List<Member> members) {

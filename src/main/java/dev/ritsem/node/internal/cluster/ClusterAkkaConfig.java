@@ -139,7 +139,7 @@ public final class ClusterAkkaConfig {
                 "akka.remote.artery.bind.hostname", settings.bindAddress().host(),
                 "akka.remote.artery.bind.port", settings.bindAddress().port()))
         .withValue("akka.cluster.roles", ConfigValueFactory.fromIterable(roles))
-        .withFallback(timings.config())
+        .withFallback((settings.controls() ? timings : timings.patient()).config())
         .withFallback(MESSAGES)
         .withFallback(ConfigFactory.parseString(REMOTING))
         .withFallback(ConfigFactory.parseString(MEMBERSHIP))

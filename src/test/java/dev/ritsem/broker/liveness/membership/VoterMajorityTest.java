@@ -329,7 +329,7 @@ class VoterMajorityTest {
 
   /** The reports of five nodes that have started together on two processors. */
   @Test
-  void contradictoryReportsDownNoMemberThatMayBeBusy() {
+  void contradictoryReportsDownNoMemberBeforeTheTimeout() {
     majority.add(member(FOURTH, MemberStatus.up()));
     majority.add(member(FIFTH, MemberStatus.up()));
     for (UniqueAddress missed : Set.of(SECOND, THIRD, FOURTH)) {
@@ -346,7 +346,7 @@ class VoterMajorityTest {
             .toSet());
     assertThatIllegalStateException().isThrownBy(this::downed);
 
-    clock.advanceMs(BUSY_MS - 1);
+    clock.advanceMs(TIMEOUT_MS - 1);
     assertThat(unreachable()).isEmpty();
 
     clock.advanceMs(1);
@@ -403,11 +403,34 @@ class VoterMajorityTest {
   void theSurvivorOfACrashedMajorityRemainsUntilOneReturns() {
     ended.addAll(Set.of(SECOND.address(), THIRD.address()));
     miss(SECOND, THIRD);
-    clock.advanceMs(TIMEOUT_MS);
+    clock.advanceMs(TIMEOUT_MS - 1);
     assertThat(downedNow()).isEmpty();
 
     majority.addUnreachable(member(SECOND, MemberStatus.down()));
     assertThat(downedNow()).containsExactly(THIRD);
+  }
+
+  @Test
+  void aSurvivorGivesUpAfterTheTimeout() {
+    ended.addAll(Set.of(SECOND.address(), THIRD.address()));
+    miss(SECOND, THIRD);
+    clock.advanceMs(TIMEOUT_MS);
+
+    assertThat(downedNow()).containsExactly(SELF);
+  }
+
+  @Test
+  void aMemberThatOthersReportIsNoSurvivor() {
+    ended.addAll(Set.of(SECOND.address(), THIRD.address()));
+    majority.add(member(FOURTH, MemberStatus.joining(), Set.of("dc-default")));
+    miss(SECOND, THIRD);
+    majority.setReachability(
+        Reachability.empty()
+            .unreachable(SELF, SECOND)
+            .unreachable(SELF, THIRD)
+            .unreachable(SECOND, SELF));
+
+    assertThat(downed()).containsExactly(SELF);
   }
 
   @Test

@@ -41,10 +41,11 @@ class WatchRuleTest {
   }
 
   @Test
-  void atTheStartOnlyTheVotersMonitorEachOther() {
+  void atTheStartOnlyVotersAndDownedMembersAreMonitored() {
     assertThat(WatchRule.watchedAtStartBy(voter, all, voters::contains))
-        .containsExactly(secondVoter);
-    assertThat(WatchRule.watchedAtStartBy(broker, all, voters::contains)).isEmpty();
+        .containsExactly(secondVoter, downedBroker);
+    assertThat(WatchRule.watchedAtStartBy(broker, all, voters::contains))
+        .containsExactly(downedBroker);
   }
 
   private List<Member> watchedBy(Member self, Member... missed) {

@@ -1,0 +1,53 @@
+package dev.ritsem.broker.liveness.membership;
+
+import akka.actor.Address;
+import dev.ritsem.base.time.Backoff;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides to which members a node sends its view of the membership. Only Akka's leader must learn
+ * that all members have seen a change. So the leader sends it to each of them, and the others send
+ * it only to the leader. That takes one round trip and two messages for each member. Gossip to
+ * random members takes dozens, and connects every member to every other.
+ *
+ * <p>A member that is slow to respond gets repetitions less and less often. Not thread-safe.
+ */
+final class GossipCore {
+  private static final Backoff REPEAT = Backoff.of(Duration.ofMillis(200), Duration.ofSeconds(5));
+
+  private record Unconfirmed(int sends, long repeatAtMs) {}
+
+  private final Map<Address, Unconfirmed> unconfirmed = new HashMap<>();
+
+  /**
+   * The members to send to now.
+   *
+   * @param receivers those that this node keeps informed
+   * @param seenBy those that are known to have this node's view
+   */
+  List<Address> due(Collection<Address> receivers, Set<Address> seenBy, long nowMs) {
+    List<Address> behind = receivers.stream().filter(one -> !seenBy.contains(one)).toList();
+    unconfirmed.keySet().retainAll(Set.copyOf(behind));
+    List<Address> due = new ArrayList<>();
+    for (Address member : behind) {
+      Unconfirmed last = unconfirmed.getOrDefault(member, new Unconfirmed(0, nowMs));
+      if (nowMs >= last.repeatAtMs()) {
+        int sends = last.sends() + 1;
+        unconfirmed.put(member, new Unconfirmed(sends, nowMs + REPEAT.pauseMs(sends)));
+        due.add(member);
+      }
+    }
+    return due;
+  }
+
+  /** A member is to get the view now if it lacks it, however many sends it has left unconfirmed. */
+  void hurry(Address member) {
+    unconfirmed.remove(member);
+  }
+}

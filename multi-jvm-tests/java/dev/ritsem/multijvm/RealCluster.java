@@ -53,6 +53,7 @@ public final class RealCluster
   private static final String TLS_PROPERTY = "ritsem.multijvm.tls";
 
   private final int size;
+  private int voterCount = Integer.MAX_VALUE;
   private boolean isBehindProxies;
   private boolean hasTls = Boolean.getBoolean(TLS_PROPERTY);
   private NodeOptions options = NodeOptions.defaults();
@@ -71,6 +72,12 @@ public final class RealCluster
   /** A cluster of so many nodes, ids from 1, all of which keep the metadata. */
   public static RealCluster of(int size) {
     return new RealCluster(size);
+  }
+
+  /** Only the first nodes vote; by default all do. */
+  public RealCluster withVoters(int count) {
+    voterCount = count;
+    return this;
   }
 
   /** Every connection to a node goes through a proxy, so that {@link #network} can spoil it. */
@@ -126,7 +133,9 @@ public final class RealCluster
     for (int id = 1; id <= size; id++) {
       NodePlan.Port port = port(id);
       peers.add(port);
-      voters.add(new NodePlan.Voter(id, port.host(), port.advertised()));
+      if (id <= voterCount) {
+        voters.add(new NodePlan.Voter(id, port.host(), port.advertised()));
+      }
     }
     NodeLauncher launcher =
         namespaces == null ? NodeLauncher.chosen() : namespaces.around(NodeLauncher.chosen());

@@ -1,6 +1,5 @@
 package dev.ritsem.broker.liveness.membership;
 
-import akka.actor.Address;
 import dev.ritsem.base.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,13 +16,15 @@ import java.util.Set;
  * random members takes dozens, and connects every member to every other.
  *
  * <p>A member that is slow to respond gets repetitions less and less often. Not thread-safe.
+ *
+ * @param <M> identifies a member
  */
-final class GossipCore {
+final class GossipCore<M> {
   private static final Backoff REPEAT = Backoff.of(Duration.ofMillis(200), Duration.ofSeconds(5));
 
   private record Unconfirmed(int sends, long repeatAtMs) {}
 
-  private final Map<Address, Unconfirmed> unconfirmed = new HashMap<>();
+  private final Map<M, Unconfirmed> unconfirmed = new HashMap<>();
 
   /**
    * The members to send to now.
@@ -31,11 +32,11 @@ final class GossipCore {
    * @param receivers those that this node keeps informed
    * @param seenBy those that are known to have this node's view
    */
-  List<Address> due(Collection<Address> receivers, Set<Address> seenBy, long nowMs) {
-    List<Address> behind = receivers.stream().filter(one -> !seenBy.contains(one)).toList();
+  List<M> due(Collection<M> receivers, Set<M> seenBy, long nowMs) {
+    List<M> behind = receivers.stream().filter(one -> !seenBy.contains(one)).toList();
     unconfirmed.keySet().retainAll(Set.copyOf(behind));
-    List<Address> due = new ArrayList<>();
-    for (Address member : behind) {
+    List<M> due = new ArrayList<>();
+    for (M member : behind) {
       Unconfirmed last = unconfirmed.getOrDefault(member, new Unconfirmed(0, nowMs));
       if (nowMs >= last.repeatAtMs()) {
         int sends = last.sends() + 1;
@@ -47,7 +48,7 @@ final class GossipCore {
   }
 
   /** A member is to get the view now if it lacks it, however many sends it has left unconfirmed. */
-  void hurry(Address member) {
+  void hurry(M member) {
     unconfirmed.remove(member);
   }
 }

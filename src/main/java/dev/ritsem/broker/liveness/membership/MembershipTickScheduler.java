@@ -58,7 +58,7 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
   private final Cluster cluster = Cluster.get(getContext().getSystem());
   private final WatchedMembers watched = WatchedMembers.of(cluster);
   private final ClusterInternals internals = new ClusterInternals(getContext().getSystem());
-  private final GossipCore gossip = new GossipCore();
+  private final GossipCore<Address> gossip = new GossipCore<>();
 
   /** The members that joined less than {@link #STARTING_MS} ago. */
   private final Map<UniqueAddress, Long> joinedAtMs = new HashMap<>();

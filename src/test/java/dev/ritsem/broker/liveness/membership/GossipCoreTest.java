@@ -2,18 +2,17 @@ package dev.ritsem.broker.liveness.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.Address;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class GossipCoreTest {
-  private static final Address FIRST = new Address("akka", "ritsem", "127.0.0.1", 1);
-  private static final Address SECOND = new Address("akka", "ritsem", "127.0.0.1", 2);
-  private static final List<Address> BOTH = List.of(FIRST, SECOND);
+  private static final String FIRST = "first";
+  private static final String SECOND = "second";
+  private static final List<String> BOTH = List.of(FIRST, SECOND);
 
-  private final GossipCore core = new GossipCore();
+  private final GossipCore<String> core = new GossipCore<>();
 
   @Test
   void eachChangeGoesOnceToEachMemberThatLacksIt() {

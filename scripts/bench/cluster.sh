@@ -53,7 +53,7 @@ launch() {
   [ "$distance" != namespaces ] || machine=(ip netns exec "ritsem-bench-$n")
   # An equal share of one machine would leave the voters of a large cluster a few percent of a core. Linux may weigh sessions, not processes.
   # shellcheck disable=SC2016
-  [ "$n" -le 3 ] || machine+=(nice -n 10 sh -c '{ echo 10 > /proc/self/autogroup; } 2> /dev/null; exec "$@"' sh)
+  [ "$n" -le 3 ] || machine+=(nice -n 4 sh -c '{ echo 4 > /proc/self/autogroup; } 2> /dev/null; exec "$@"' sh)
   setsid "${machine[@]}" "$@" >> "$state/logs/out-$n.log" 2>&1 < /dev/null 9>&- &
   echo $! > "$(pidfile "$n")"
 }

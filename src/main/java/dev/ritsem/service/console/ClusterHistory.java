@@ -1,5 +1,6 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the cluster once a minute and keeps what charts show, so that they do not begin with the
- * visit. Every node does that, and they complete each other after restarts.
+ * visit. A few nodes do that, and they complete each other after restarts.
  */
 public final class ClusterHistory {
   /** The series of the records written per second in the whole cluster. */
@@ -23,6 +24,9 @@ public final class ClusterHistory {
 
   /** The series of a group's lag has its name behind this. */
   static final String GROUPS = "groups/";
+
+  /** A reading asks every broker about all its partitions, so not every node can take one. */
+  private static final int SAMPLING_NODES = 3;
 
   private final ClusterMonitor monitor;
   private final Clock clock;
@@ -38,6 +42,11 @@ public final class ClusterHistory {
     this.monitor = monitor;
     this.clock = clock;
     this.samples = new RecentSamples(clock);
+  }
+
+  /** Whether a node takes samples: it is among the running brokers with the lowest IDs. */
+  static boolean isKeptBy(BrokerId node, List<BrokerId> running) {
+    return running.stream().filter(other -> other.compareTo(node) < 0).count() < SAMPLING_NODES;
   }
 
   /** Takes the sample of this minute if it is missing; called by one timer, never concurrently. */

@@ -47,7 +47,13 @@ public final class ConsoleService implements Service {
     // The history and the pages share a monitor, so that they never run two readings of the lag.
     ClusterMonitor monitor = node.newMonitor(threads);
     ClusterHistory history = new ClusterHistory(monitor, node.clock());
-    node.every(SAMPLE_CHECK, history::sampleIfDue);
+    node.every(
+        SAMPLE_CHECK,
+        () -> {
+          if (ClusterHistory.isKeptBy(node.nodeId(), node.metadata().brokers())) {
+            history.sampleIfDue();
+          }
+        });
     node.answer(
         RitsemCalls.DESCRIBE_CONSOLE,
         (request, caller) ->

@@ -24,6 +24,12 @@ import scala.concurrent.duration.FiniteDuration;
  */
 final class ClockScheduler extends TicklessScheduler {
   private static final String CLOCK = "ritsem.testkit.clock";
+
+  /** A journal call that is in progress when the clock moves has not really taken that long. */
+  private static final Config PATIENT_JOURNAL =
+      ConfigFactory.parseString(
+          "circuit-breaker.call-timeout = 0s, recovery-event-timeout = 3650d");
+
   private static final Map<Long, TestClock> CLOCKS = new ConcurrentHashMap<>();
   private static final AtomicLong NUMBERS = new AtomicLong();
 
@@ -57,7 +63,10 @@ final class ClockScheduler extends TicklessScheduler {
     /** What makes an actor system's scheduler follow the clock. */
     Config config() {
       return ConfigFactory.parseMap(
-          Map.of("akka.scheduler.implementation", ClockScheduler.class.getName(), CLOCK, number));
+              Map.of(
+                  "akka.scheduler.implementation", ClockScheduler.class.getName(), CLOCK, number))
+          .withFallback(PATIENT_JOURNAL.atPath("ritsem.journal"))
+          .withFallback(PATIENT_JOURNAL.atPath("ritsem.snapshots"));
     }
 
     @Override

@@ -4,10 +4,12 @@ import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.AdminSettings;
 import dev.ritsem.client.Connector;
 import dev.ritsem.client.admin.OffsetQuery;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testkit.Link.Kind;
 import java.io.IOException;
 import java.net.URI;
@@ -263,6 +265,25 @@ class FaultsTest {
             clock.advance(Duration.ofMinutes(30));
             return earliest(cluster.admin(), topic) > 0;
           });
+    }
+  }
+
+  @Test
+  @RitsemTest(manualClock = true)
+  void advancingTheClockFailsNoReplicaThatIsWritingItsJournal(
+      RitsemCluster cluster, TestClock clock) throws Exception {
+    int partitions = 100;
+    String topic = cluster.createTopic(partitions);
+    try (CapturedLog failures =
+            new CapturedLog("dev.ritsem.broker.replication.hosting.OfflineReplicas", Level.WARN);
+        KafkaProducer<String, String> producer = producer(cluster, "120000")) {
+      for (int partition = 0; partition < partitions; partition++) {
+        // A replica records its first segment while the response is on its way.
+        producer.send(new ProducerRecord<>(topic, partition, null, "value")).get();
+        clock.advance(Duration.ofMinutes(1));
+      }
+
+      assertThat(failures.lines()).isEmpty();
     }
   }
 

@@ -55,7 +55,7 @@ class HotPartitionTest {
       }
 
       ToolRun health = ToolRun.of("health", "--bootstrap-server", cluster.bootstrapServers());
-      assertThat(health.exitCode()).isEqualTo(ExitCode.OK);
+      assertThat(health.exitCode()).as(health.out() + health.err()).isEqualTo(ExitCode.OK);
       assertThat(health.out())
           .startsWith("HEALTHY")
           .containsPattern("Hot partition: .* the other partitions of its topic get much less")

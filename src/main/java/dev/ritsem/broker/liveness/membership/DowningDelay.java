@@ -40,8 +40,8 @@ final class DowningDelay implements VoterMajority.Delay {
   /** The longest silence that a busy machine explains. */
   private static final long BUSY_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** The same while this node starts, perhaps together with all others. */
-  private static final long STARTING_NANOS = Duration.ofSeconds(30).toNanos();
+  /** The same while this node starts. */
+  private static final long STARTING_NANOS = WatchRule.STARTING.toNanos();
 
   private final UniqueAddress self;
   private final long stableNanos;

@@ -3,8 +3,8 @@ package dev.ritsem.broker.liveness.membership;
 import dev.ritsem.base.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,19 +22,35 @@ import java.util.Set;
 final class GossipCore<M> {
   private static final Backoff REPEAT = Backoff.of(Duration.ofMillis(200), Duration.ofSeconds(5));
 
+  /**
+   * The membership as this node sees it.
+   *
+   * @param isVoter whether this node is one
+   * @param seenBy the members that are known to have this view
+   */
+  record View<M>(
+      M self, boolean isVoter, M leader, Set<M> members, Set<M> unreachable, Set<M> seenBy) {
+    /** The members that this node keeps informed, and that lack something. */
+    private Set<M> behind() {
+      Set<M> behind = new HashSet<>(self.equals(leader) ? members : Set.of(leader));
+      behind.removeAll(seenBy);
+      if (isVoter && !self.equals(leader)) {
+        // The leader's resolver must learn whether a missed member is still in touch with others.
+        unreachable.forEach(missed -> behind.add(seenBy.contains(missed) ? leader : missed));
+      }
+      behind.remove(self);
+      return behind;
+    }
+  }
+
   private record Unconfirmed(int sends, long repeatAtMs) {}
 
   private final Map<M, Unconfirmed> unconfirmed = new HashMap<>();
 
-  /**
-   * The members to send to now.
-   *
-   * @param receivers those that this node keeps informed
-   * @param seenBy those that are known to have this node's view
-   */
-  List<M> due(Collection<M> receivers, Set<M> seenBy, long nowMs) {
-    List<M> behind = receivers.stream().filter(one -> !seenBy.contains(one)).toList();
-    unconfirmed.keySet().retainAll(Set.copyOf(behind));
+  /** The members to send to now. */
+  List<M> due(View<M> view, long nowMs) {
+    Set<M> behind = view.behind();
+    unconfirmed.keySet().retainAll(behind);
     List<M> due = new ArrayList<>();
     for (M member : behind) {
       Unconfirmed last = unconfirmed.getOrDefault(member, new Unconfirmed(0, nowMs));

@@ -2,6 +2,7 @@ package dev.ritsem.broker.liveness.membership;
 
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -15,6 +16,9 @@ import java.util.function.Predicate;
  * member is not monitored, which Akka does not need to promote it.
  */
 final class WatchRule {
+  /** For so long, a node's silence may be due to its start, perhaps together with all others. */
+  static final Duration STARTING = Duration.ofSeconds(30);
+
   private static final Set<MemberStatus> JOINING =
       Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
 
@@ -22,6 +26,10 @@ final class WatchRule {
 
   static boolean isJoining(Member member) {
     return JOINING.contains(member.status());
+  }
+
+  static boolean isDown(Member member) {
+    return member.status().equals(MemberStatus.down());
   }
 
   /**
@@ -45,10 +53,7 @@ final class WatchRule {
   static List<Member> watchedAtStartBy(
       Member self, List<Member> members, Predicate<Member> isVoter) {
     return others(self, members).stream()
-        .filter(
-            member ->
-                member.status().equals(MemberStatus.down())
-                    || (isVoter.test(self) && isVoter.test(member)))
+        .filter(member -> isDown(member) || (isVoter.test(self) && isVoter.test(member)))
         .toList();
   }
 

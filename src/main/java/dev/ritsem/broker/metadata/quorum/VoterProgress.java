@@ -41,6 +41,9 @@ final class VoterProgress {
   /** Send time of the last entries or heartbeat. */
   long appendSentMs = Long.MIN_VALUE / 2;
 
+  /** The last entry of the newest request; -1 if it has none. */
+  private long sentIndex = -1;
+
   /** The newest heartbeat round that the voter has confirmed. */
   long round;
 
@@ -79,11 +82,28 @@ final class VoterProgress {
     return others.get(Math.floorMod(turn++, others.size()));
   }
 
-  /** Records that a request was sent. */
-  void sent(long nowMs) {
+  /**
+   * Records that a request was sent.
+   *
+   * @param lastIndex of its entries; -1 if it has none
+   */
+  void sent(long lastIndex, long nowMs) {
+    sentIndex = lastIndex;
     pendingSinceMs = requestPending ? pendingSinceMs : nowMs;
     requestPending = true;
     sentMs = nowMs;
+  }
+
+  /**
+   * Records that the voter has accepted entries. A slow voter also responds to the retries of
+   * earlier requests, and each such response must not cause another copy of the newest one.
+   */
+  void accepted(long lastIndex, long nowMs) {
+    matched = Math.max(matched, lastIndex);
+    next = matched + 1;
+    farBehind = false;
+    requestPending = matched < sentIndex;
+    pendingSinceMs = nowMs;
   }
 
   /** Whether the voter has responded and no request has been pending for too long. */
@@ -113,6 +133,7 @@ final class VoterProgress {
       }
       incarnation = from;
       matched = -1;
+      sentIndex = -1;
       next = first;
       farBehind = false;
       round = 0;

@@ -273,9 +273,7 @@ final class WriterEpoch {
     voter.round = Math.max(voter.round, response.round());
     voter.committed = response.committed();
     if (response.accepted()) {
-      voter.matched = Math.max(voter.matched, response.matched());
-      voter.next = voter.matched + 1;
-      voter.farBehind = false;
+      voter.accepted(response.matched(), nowMs);
     } else {
       // The voter may have lost entries that it had confirmed. Committed ones are equal in all
       // logs.
@@ -382,9 +380,9 @@ final class WriterEpoch {
     if (heartbeatDue || (!voter.farBehind && isBehind(voter))) {
       send(voter, nowMs);
     } else if (voter.farBehind && voters.size() > 1) {
-      sent(
-          voter,
-          nowMs,
+      voter.sent(-1, nowMs);
+      out.send(
+          voter.id(),
           new CatchUpRequest(self, epoch, sourceFor(voter), committed, storedIndexesFor(voter)));
     }
   }
@@ -400,9 +398,9 @@ final class WriterEpoch {
     long next = Math.max(voter.next, log.firstIndex());
     // An unreachable voter gets only heartbeats, so that no large messages are buffered for it.
     List<QuorumEntry> entries = voter.isReachable(nowMs) ? log.from(next) : List.of();
-    sent(
-        voter,
-        nowMs,
+    voter.sent(entries.isEmpty() ? -1 : next + entries.size() - 1, nowMs);
+    out.send(
+        voter.id(),
         new AppendRequest(
             self,
             epoch,
@@ -412,11 +410,6 @@ final class WriterEpoch {
             committed,
             round,
             storedIndexesFor(voter)));
-  }
-
-  private void sent(VoterProgress voter, long nowMs, QuorumMessage message) {
-    voter.sent(nowMs);
-    out.send(voter.id(), message);
   }
 
   /**

@@ -425,6 +425,17 @@ class WriterEpochTest {
         .containsExactlyInAnyOrder(IDS.get(0), IDS.get(1));
   }
 
+  @Test
+  void lateResponsesToRetriesDoNotMultiplyTheNextEntries() {
+    accept(2, 10);
+    sent.clear();
+
+    accept(2, 10);
+    accept(2, 10);
+
+    assertThat(sent).isEmpty();
+  }
+
   private CatchUpRequest catchUpOf(int voter) {
     return (CatchUpRequest) Objects.requireNonNull(lastSent.get(new BrokerId(voter)));
   }

@@ -113,14 +113,14 @@ final class WriterCore {
   private static final class Reading implements Phase {
     private final int epoch;
     private final Outcome outcome;
-    private final long sinceMs;
+    private long progressMs;
     private @Nullable WriterLog log;
     private long sentMs;
 
     private Reading(int epoch, Outcome outcome, long nowMs) {
       this.epoch = epoch;
       this.outcome = outcome;
-      this.sinceMs = nowMs;
+      this.progressMs = nowMs;
     }
 
     private long next() {
@@ -289,7 +289,7 @@ final class WriterCore {
     } else if (phase instanceof Voting voting && isDue(voting.sentMs, nowMs)) {
       requestVotes(voting, nowMs);
     } else if (phase instanceof Reading reading && isDue(reading.sentMs, nowMs)) {
-      if (nowMs - reading.sinceMs >= READING_LIMIT_MS) {
+      if (nowMs - reading.progressMs >= READING_LIMIT_MS) {
         startElection(nowMs);
       } else {
         requestTail(reading, nowMs);
@@ -428,6 +428,9 @@ final class WriterCore {
     // A repair may have extended the log since the vote, which was decided for this end.
     long lastIndex = reading.outcome.newest().lastIndex();
     tail.entries().stream().filter(entry -> entry.index() <= lastIndex).forEach(log::add);
+    if (!tail.entries().isEmpty()) {
+      reading.progressMs = nowMs;
+    }
     if (log.lastIndex() >= lastIndex) {
       write(reading, log, nowMs);
     } else {

@@ -3,6 +3,7 @@ package dev.ritsem.broker.metadata.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.metadata.quorum.QuorumMessage.LogTailResponse;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.PreVoteRequest;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.Resignation;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoteResponse;
@@ -10,6 +11,7 @@ import dev.ritsem.broker.metadata.quorum.QuorumMessage.VoterId;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage.WriterId;
 import dev.ritsem.broker.metadata.quorum.WriterEpoch.Confirmed;
 import dev.ritsem.testing.Seeds;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -37,6 +39,22 @@ class WriterCoreTest {
 
     assertThat(read).isCompletedExceptionally();
     assertThat(sent).last().isEqualTo(new Resignation(WRITER));
+  }
+
+  @Test
+  void aLongTailIsReadForAsLongAsItArrives() {
+    CompletableFuture<Confirmed> unused = writer.confirm(0);
+    VoterId voter = new VoterId(NODE, new UUID(1, 1));
+    writer.receive(new VoteResponse(voter, WRITER, 1, 5, 0, 0, VoterSet.NONE, List.of()), 0);
+
+    for (int index = 1; index <= 5; index++) {
+      QuorumEntry entry = new QuorumEntry(index, 0, QuorumEntry.Kind.WHOLE, ByteBuffer.allocate(1));
+      writer.tick(index * 1_000L);
+      writer.receive(
+          new LogTailResponse(voter, WRITER, 1, index, 0, List.of(entry)), index * 1_000L);
+    }
+
+    assertThat(writer.writerEpoch()).isNotNull();
   }
 
   /** A controller that restarts keeps its node's writer, so it would never leave the epoch. */

@@ -149,7 +149,8 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
             leader,
             addresses(members(state)),
             addresses(state.getUnreachable()),
-            state.getSeenBy());
+            state.getSeenBy(),
+            !areAllUp(state));
     gossip.due(view, parts.nowMs()).forEach(internals::gossipTo);
   }
 
@@ -177,7 +178,10 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
   }
 
   private static boolean isStable(CurrentClusterState state) {
-    return state.getUnreachable().isEmpty()
-        && members(state).stream().allMatch(member -> member.status().equals(MemberStatus.up()));
+    return state.getUnreachable().isEmpty() && areAllUp(state);
+  }
+
+  private static boolean areAllUp(CurrentClusterState state) {
+    return members(state).stream().allMatch(member -> member.status().equals(MemberStatus.up()));
   }
 }

@@ -39,7 +39,14 @@ class GossipCoreTest {
   void aBrokerWithoutAVoteInformsOnlyTheLeader() {
     assertThat(
             core.due(
-                new View<>(FIRST, /* isVoter= */ false, LEADER, ALL, Set.of(SECOND), Set.of(FIRST)),
+                new View<>(
+                    FIRST,
+                    /* isVoter= */ false,
+                    LEADER,
+                    ALL,
+                    Set.of(SECOND),
+                    Set.of(FIRST),
+                    /* isChanging= */ true),
                 0))
         .containsExactly(LEADER);
   }
@@ -51,11 +58,34 @@ class GossipCoreTest {
     assertThat(core.due(missingSecond(ALL), 1)).containsExactly(LEADER);
   }
 
+  @Test
+  void aVoterRelaysAChangeThatIsStuck() {
+    assertThat(core.due(changeSeenBy(LEADER, FIRST), 0)).isEmpty();
+    assertThat(core.due(changeSeenBy(LEADER, FIRST), 4_999)).isEmpty();
+
+    assertThat(core.due(changeSeenBy(LEADER, FIRST), 5_000))
+        .containsExactlyInAnyOrder(LEADER, SECOND);
+    assertThat(core.due(changeSeenBy(LEADER, FIRST, SECOND), 5_200)).containsExactly(LEADER);
+  }
+
+  private static View<String> changeSeenBy(String... seenBy) {
+    return new View<>(
+        FIRST, /* isVoter= */ true, LEADER, ALL, Set.of(), Set.of(seenBy), /* isChanging= */ true);
+  }
+
   private static View<String> ofLeader(String... seenBy) {
-    return new View<>(LEADER, /* isVoter= */ true, LEADER, ALL, Set.of(), Set.of(seenBy));
+    return new View<>(
+        LEADER,
+        /* isVoter= */ true,
+        LEADER,
+        ALL,
+        Set.of(),
+        Set.of(seenBy),
+        /* isChanging= */ false);
   }
 
   private static View<String> missingSecond(Set<String> seenBy) {
-    return new View<>(FIRST, /* isVoter= */ true, LEADER, ALL, Set.of(SECOND), seenBy);
+    return new View<>(
+        FIRST, /* isVoter= */ true, LEADER, ALL, Set.of(SECOND), seenBy, /* isChanging= */ false);
   }
 }

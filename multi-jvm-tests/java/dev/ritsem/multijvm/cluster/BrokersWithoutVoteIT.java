@@ -1,10 +1,13 @@
 package dev.ritsem.multijvm.cluster;
 
+import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
+import dev.ritsem.multijvm.link.Party;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 class BrokersWithoutVoteIT {
   private static final int VOTERS = 3;
 
-  @RegisterExtension final RealCluster cluster = RealCluster.of(6).withVoters(VOTERS);
+  @RegisterExtension
+  final RealCluster cluster = RealCluster.of(6).withVoters(VOTERS).behindProxies();
+
   @TempDir private Path directory;
 
   @Test
@@ -36,6 +41,26 @@ class BrokersWithoutVoteIT {
       topic.audit();
     }
     assertThat(cluster.nodes()).noneMatch(node -> node.log().contains("restarting it"));
+  }
+
+  @Test
+  void anIsolatedBrokerRestartsAloneAndRejoinsWithoutALinkToAnother() {
+    cluster.start(directory);
+    // Akka's leader, which decides about downing, is the member with the lowest address.
+    List<RealNode> brokers =
+        cluster.nodes().stream()
+            .skip(VOTERS)
+            .sorted(Comparator.comparing(node -> cluster.remotingOf(node).getPort()))
+            .toList();
+    RealNode isolated = brokers.get(0);
+    cluster.network().isolate(Party.node(isolated.nodeId()), cluster.parties());
+    await("the isolated broker restarts", () -> isolated.log().contains("restarting it"));
+
+    cluster.network().heal();
+    cluster.network().separate(Party.node(isolated.nodeId()), Party.node(brokers.get(1).nodeId()));
+
+    cluster.awaitAll();
+    assertThat(cluster.others(isolated)).noneMatch(node -> node.log().contains("restarting it"));
   }
 
   @Test

@@ -26,14 +26,14 @@ import scala.jdk.javaapi.CollectionConverters;
  * that do not reach their leader leave the ISR, and a broker that does not reach the controller is
  * fenced.
  *
- * <p>If another member is unreachable for all, Akka's decision applies, because membership must
- * change and the controller may have to move.
+ * <p>If another member is unreachable for all, all reported members are downed with it, because
+ * membership must change and the controller may have to move.
  *
  * <p>A member that is starved of processor time, for example while it joins, reports all others as
  * unreachable, and Akka would down the whole cluster. So Akka's decision ignores the reports of a
  * member that does not reach a majority of the voters, or is down already, or has no vote. It also
  * ignores the reports of a member that has fallen silent since. A member without a majority downs
- * only itself.
+ * only itself and those that report the same.
  *
  * <p>If the processes of all missing members have ended, there is no other side. The survivors
  * remain even without a majority, so that the others need only join them.
@@ -162,11 +162,26 @@ public final class VoterMajority extends DowningStrategy {
       if (!reachesMajority(self)) {
         return CollectionConverters.asScala(java.util.Set.of(self)).toSet();
       }
-      if (majority.unreachableButNotIndirectlyConnected().isEmpty()) {
-        return Set$.MODULE$.empty();
-      }
+      Set<UniqueAddress> gone = majority.unreachableButNotIndirectlyConnected();
+      // Akka would also down the members that made the reports.
+      return gone.isEmpty()
+          ? gone
+          : only(majority.nodesToDown(decision), one -> !majority.reachability().isReachable(one))
+              .union(gone)
+              .toSet();
     }
-    return majority.nodesToDown(decision);
+    Set<UniqueAddress> toDown = majority.nodesToDown(decision);
+    // A member that this one does not monitor seems reachable, but may be on the other side.
+    return decision.equals(DownReachable$.MODULE$)
+        ? only(toDown, one -> one.equals(self) || !reachesMajority(one))
+        : toDown;
+  }
+
+  private static Set<UniqueAddress> only(
+      Set<UniqueAddress> members, Predicate<UniqueAddress> test) {
+    return CollectionConverters.asScala(
+            CollectionConverters.asJava(members).stream().filter(test).toList())
+        .toSet();
   }
 
   /**

@@ -206,7 +206,7 @@ class VoterMajorityTest {
     majority.add(member(FOURTH, MemberStatus.up()));
     majority.add(member(FIFTH, MemberStatus.up()));
 
-    miss(SECOND, THIRD);
+    miss(Set.of(SELF, FOURTH, FIFTH), SECOND, THIRD);
 
     assertThat(downed()).containsExactlyInAnyOrder(SELF, FOURTH, FIFTH);
   }
@@ -216,7 +216,7 @@ class VoterMajorityTest {
     majority.add(member(FOURTH, MemberStatus.up()));
     majority.add(member(FIFTH, MemberStatus.up()));
     votersAre(SELF, SECOND, THIRD);
-    miss(THIRD, FOURTH, FIFTH);
+    miss(Set.of(SELF, SECOND), THIRD, FOURTH, FIFTH);
     assertThat(downed()).containsExactlyInAnyOrder(THIRD, FOURTH, FIFTH);
 
     votersAre(SELF, THIRD, FOURTH);
@@ -486,6 +486,42 @@ class VoterMajorityTest {
     assertThat(downedNow()).isEmpty();
   }
 
+  @Test
+  void anIsolatedBrokerDownsOnlyThoseThatAlsoMissTheVoters() {
+    VoterMajority ofFourth =
+        new VoterMajority(
+            "default", FOURTH, DowningByMajority.ROLES, () -> voters, delay(FOURTH, 0));
+    Stream.of(FOURTH, FIFTH, address(6)).forEach(one -> ofFourth.add(broker(one)));
+    Reachability reports = Reachability.empty();
+    for (UniqueAddress voter : Set.of(SELF, SECOND, THIRD)) {
+      ofFourth.addUnreachable(member(voter, MemberStatus.up()));
+      reports = reports.unreachable(FOURTH, voter).unreachable(FIFTH, voter);
+    }
+    ofFourth.setReachability(reports);
+
+    assertThat(CollectionConverters.asJava(ofFourth.nodesToDown(ofFourth.decide())))
+        .containsExactlyInAnyOrder(FOURTH, FIFTH);
+  }
+
+  @Test
+  void votersAreNotDownedForWhatTheyReport() {
+    majority.addUnreachable(broker(FOURTH));
+    majority.addUnreachable(broker(FIFTH));
+    ended.add(FIFTH.address());
+    // The fourth member has lost two links, and the fifth has crashed.
+    majority.setReachability(
+        Reachability.empty()
+            .unreachable(SECOND, FOURTH)
+            .unreachable(THIRD, FOURTH)
+            .unreachable(SELF, FIFTH)
+            .unreachable(SECOND, FIFTH)
+            .unreachable(THIRD, FIFTH));
+    majority.setSeenBy(
+        CollectionConverters.asScala(Set.of(SELF.address(), FOURTH.address())).toSet());
+
+    assertThat(downedNow()).containsExactlyInAnyOrder(FOURTH, FIFTH);
+  }
+
   private DowningDelay delay(UniqueAddress self, int timeoutMs) {
     return new DowningDelay(
         self,
@@ -523,10 +559,16 @@ class VoterMajorityTest {
   }
 
   private void miss(UniqueAddress... missed) {
+    miss(Set.of(SELF), missed);
+  }
+
+  private void miss(Set<UniqueAddress> observers, UniqueAddress... missed) {
     Reachability reports = Reachability.empty();
     for (UniqueAddress address : missed) {
       majority.addUnreachable(member(address, MemberStatus.up()));
-      reports = reports.unreachable(SELF, address);
+      for (UniqueAddress observer : observers) {
+        reports = reports.unreachable(observer, address);
+      }
     }
     majority.setReachability(reports);
   }

@@ -19,6 +19,7 @@ import akka.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import akka.persistence.typed.javadsl.ReplyEffect;
 import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.concurrent.Callbacks;
@@ -90,6 +91,9 @@ public final class ControllerActor
 
   /** A request of a client has begun to wait at the {@link ControllerEntrance}. */
   record ClientArrived() implements Command {}
+
+  /** A {@linkplain ControllerRequest#repeatingSender repeated} request waits at the entrance. */
+  record BrokerArrived(BrokerId sender) implements Command {}
 
   /** Ends the wait of requests whose senders no longer count them as pending. */
   record DropOverdue() implements Command {}
@@ -319,6 +323,7 @@ public final class ControllerActor
         .onCommand(Start.class, this::onStart)
         .onCommand(Ask.class, this::onAsk)
         .onCommand(ClientArrived.class, this::onClientArrived)
+        .onCommand(BrokerArrived.class, this::onBrokerArrived)
         .onCommand(ClientTurn.class, this::onClientTurn)
         .onCommand(DropOverdue.class, this::onDropOverdue)
         .onCommand(PolicyChecked.class, this::onPolicyChecked)
@@ -422,6 +427,15 @@ public final class ControllerActor
   private ReplyEffect<MetadataEvent, ClusterImage> onClientArrived() {
     sendTurn();
     return Effect().noReply();
+  }
+
+  private ReplyEffect<MetadataEvent, ClusterImage> onBrokerArrived(
+      ClusterImage image, BrokerArrived command) {
+    if (!elected || remaining != null) {
+      return Effect().stash();
+    }
+    Ask<?> newest = entrance.takeNewestOf(command.sender());
+    return newest == null ? Effect().noReply() : decide(image, newest, core.newVerdicts());
   }
 
   private void sendTurn() {

@@ -10,31 +10,53 @@ import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.concurrent.PeriodicTask;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Ask;
+import dev.ritsem.broker.metadata.controller.ControllerActor.BrokerArrived;
 import dev.ritsem.broker.metadata.controller.ControllerActor.ClientArrived;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
 import dev.ritsem.broker.metadata.controller.ControllerActor.DropOverdue;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of clients' requests to a {@link ControllerActor}, around its mailbox and its stash.
- * These do not count bytes, and a busy controller would collect there what all nodes send.
- * Thread-safe.
+ * The way of clients' requests and brokers' repetitions to a {@link ControllerActor}, around its
+ * mailbox and its stash. These do not count bytes, and a busy controller would collect there what
+ * all nodes send. Thread-safe.
  */
 public final class ControllerEntrance {
   final WaitingClientAsks waiting =
       new WaitingClientAsks(OperationLimit.CONTROLLER_REQUESTS.bytes());
 
+  /**
+   * A broker's repetition takes the place of the request that it has given up. Otherwise a slow
+   * controller would fall ever further behind, and respond only to requests that have timed out.
+   */
+  private final Map<BrokerId, Ask<?>> newest = new ConcurrentHashMap<>();
+
   /** Sends a command to the controller of this entrance. Measures a client's request first. */
   public void pass(Command command, ActorRef<Command> controller) {
-    if (!(command instanceof Ask<?> ask && ask.waitsForTurn())) {
+    if (!(command instanceof Ask<?> ask)) {
       controller.tell(command);
+    } else if (!ask.waitsForTurn()) {
+      controller.tell(ask.request().repeatingSender().map(one -> keep(one, ask)).orElse(ask));
     } else if (enter(ask)) {
       controller.tell(new ClientArrived());
     }
+  }
+
+  private Command keep(BrokerId sender, Ask<?> ask) {
+    newest.put(sender, ask);
+    return new BrokerArrived(sender);
+  }
+
+  /** Null if the broker's newest request has had its turn. */
+  @Nullable Ask<?> takeNewestOf(BrokerId sender) {
+    return newest.remove(sender);
   }
 
   /** Lets a request wait for its turn, or refuses it and returns false. */

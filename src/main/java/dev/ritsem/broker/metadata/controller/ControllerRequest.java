@@ -1,7 +1,9 @@
 package dev.ritsem.broker.metadata.controller;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ControlMessage;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A request to the controller. It is sent as a {@link ControlMessage}, so its components and the
@@ -24,6 +26,14 @@ public interface ControllerRequest<R> extends ControlMessage {
    */
   default int retries() {
     return 0;
+  }
+
+  /**
+   * The broker that sends this request until it gets a response, and has given up its earlier ones.
+   * The controller decides only on the newest.
+   */
+  default Optional<BrokerId> repeatingSender() {
+    return Optional.empty();
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.quota.MutationClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A request to the controller about topics and partitions. */
@@ -84,6 +85,11 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
       implements TopicRequest<List<AlterPartitionResult>> {
     public AlterPartitions(BrokerId leader, long brokerEpoch, List<IsrProposal> proposals) {
       this(leader, brokerEpoch, proposals, /* repeats= */ false);
+    }
+
+    @Override
+    public Optional<BrokerId> repeatingSender() {
+      return Optional.of(leader);
     }
 
     @Override

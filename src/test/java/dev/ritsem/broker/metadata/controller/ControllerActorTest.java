@@ -3,6 +3,7 @@ package dev.ritsem.broker.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
 import akka.actor.typed.eventstream.EventStream;
@@ -42,6 +43,7 @@ import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ReserveProducerIds;
 import dev.ritsem.broker.metadata.producer.ProducerIdsReserved;
 import dev.ritsem.broker.metadata.quorum.QuorumNode;
 import dev.ritsem.broker.metadata.quota.MutationQuotas;
+import dev.ritsem.broker.metadata.topic.AlterPartitionResult;
 import dev.ritsem.broker.metadata.topic.NewPartitions;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
@@ -49,6 +51,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRef;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterPartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
@@ -88,6 +91,9 @@ class ControllerActorTest {
   private final ImagePublisher publisher = new ImagePublisher();
   private final Random random = Seeds.random(11);
   private int lives;
+
+  /** Of the newest controller. */
+  private ControllerEntrance entrance = new ControllerEntrance();
 
   private static Config config() {
     return MetadataSerializer.config()
@@ -661,6 +667,23 @@ class ControllerActorTest {
     return controller.ask(new CreateTopics(List.of(NewTopic.withDefaults(name)), false));
   }
 
+  @Test
+  void aBusyControllerDecidesOnlyOnTheNewestProposalsOfEachBroker() {
+    ActorRef<ControllerActor.Command> controller = spawn(1_000);
+    TestProbe<ControllerActor.Command> backlog = actors.kit().createTestProbe();
+    TestProbe<ControllerReply<List<AlterPartitionResult>>> givenUp = actors.kit().createTestProbe();
+    TestProbe<ControllerReply<List<AlterPartitionResult>>> waiting = actors.kit().createTestProbe();
+    AlterPartitions proposals = new AlterPartitions(NODE, 1, List.of());
+    entrance.pass(new ControllerActor.Ask<>(proposals, givenUp.getRef()), backlog.getRef());
+    entrance.pass(new ControllerActor.Ask<>(proposals, waiting.getRef()), backlog.getRef());
+
+    controller.tell(backlog.receiveMessage());
+
+    assertThat(waiting.receiveMessage(Duration.ofSeconds(ANSWER_MAX_S)).error())
+        .isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED);
+    givenUp.expectNoMessage(Duration.ZERO);
+  }
+
   private BrokerRegistration registerNode(Controller controller) throws Exception {
     BrokerRegistration registered =
         answer(
@@ -711,9 +734,10 @@ class ControllerActorTest {
       ControllerSettings settings,
       ControllerCore core,
       ImagePublisher to) {
+    entrance = new ControllerEntrance();
     return actors.spawn(
         ControllerActor.create(
-            deployment, settings, core, List::of, CommitListener.publishingTo(to)),
+            deployment, settings, core, List::of, CommitListener.publishingTo(to), entrance),
         "controller-" + lives++,
         Props.empty());
   }

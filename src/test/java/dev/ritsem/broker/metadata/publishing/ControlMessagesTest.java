@@ -87,6 +87,7 @@ class ControlMessagesTest {
           "Start",
           "ContinueWriting",
           "Overdue",
+          "BrokerArrived",
           "ClientArrived",
           "ClientTurn",
           "DropOverdue",

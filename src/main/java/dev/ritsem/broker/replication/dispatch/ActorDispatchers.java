@@ -15,6 +15,7 @@ import java.util.Map;
  *   <li>{@code ritsem.event-loop-0} … {@code -N-1}: one per event loop. Nothing that runs there may
  *       block.
  *   <li>one on the loop that has no partitions: {@link #aside}.
+ *   <li>{@code ritsem.replicas}: see {@link #replicas}.
  *   <li>{@code ritsem.blocking-io}: a fixed pool for what may: fsync, opening and recovering logs,
  *       deleting files.
  *   <li>{@code ritsem.blocking-reads}: one of the same size for the reads that clients cause.
@@ -27,6 +28,8 @@ public final class ActorDispatchers {
   /** The dispatcher of reads that clients can cause in bulk, so that they delay no flush. */
   public static final String BLOCKING_READS = "ritsem.blocking-reads";
 
+  private static final String REPLICAS = "ritsem.replicas";
+  private static final int REPLICA_THREADS_MAX = 16;
   private static final String EVENT_LOOP_PREFIX = "ritsem.event-loop-";
 
   /** The most messages that an actor on a loop handles before others have a turn. */
@@ -62,6 +65,10 @@ public final class ActorDispatchers {
     int threads = blockingIoThreads * (logDirectories > 1 ? DIRECTORY_SHARES : 1);
     putPool(values, BLOCKING_IO, threads);
     putPool(values, BLOCKING_READS, threads);
+    values.put(REPLICAS + ".executor", "fork-join-executor");
+    values.put(REPLICAS + ".fork-join-executor.parallelism-min", 1);
+    values.put(REPLICAS + ".fork-join-executor.parallelism-factor", 1);
+    values.put(REPLICAS + ".fork-join-executor.parallelism-max", REPLICA_THREADS_MAX);
     return ConfigFactory.parseMap(values, "dispatchers of this node");
   }
 
@@ -100,6 +107,14 @@ public final class ActorDispatchers {
    */
   public static DispatcherSelector eventLoopOf(TopicIdPartition id, int eventLoops) {
     return eventLoop(Math.floorMod(id.topicId().hashCode() + id.partition(), eventLoops));
+  }
+
+  /**
+   * The dispatcher of the replicas' persistent actors. A failover gives work to thousands of them,
+   * and the controller and its quorum must not wait behind those.
+   */
+  public static DispatcherSelector replicas() {
+    return DispatcherSelector.fromConfig(REPLICAS);
   }
 
   public static DispatcherSelector blockingIo() {

@@ -17,6 +17,7 @@ import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import akka.cluster.typed.Cluster;
 import akka.dispatch.Futures;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.replication.replica.ReplicaEntity;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,7 @@ final class ShardedReplicas extends ReplicaHost {
                       actor -> entity.getShard().tell(new ClusterSharding.Passivate<>(actor)));
                 })
             .withRole(role(self))
+            .withEntityProps(ActorDispatchers.replicas())
             .withSettings(
                 ClusterShardingSettings.create(system)
                     .withRememberEntities(false)

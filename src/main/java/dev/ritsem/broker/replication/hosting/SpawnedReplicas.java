@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.RecipientRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.replication.replica.ReplicaEntity;
 import java.util.function.Function;
 
@@ -25,7 +26,8 @@ final class SpawnedReplicas extends ReplicaHost {
       ActorContext<?> supervisor, BrokerId self, Factory replicas) {
     return entityId ->
         supervisor.spawnAnonymous(
-            replicas.of(entityId, actor -> actor.tell(new ReplicaEntity.Stop())));
+            replicas.of(entityId, actor -> actor.tell(new ReplicaEntity.Stop())),
+            ActorDispatchers.replicas());
   }
 
   @Override

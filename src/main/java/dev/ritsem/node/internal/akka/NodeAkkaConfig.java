@@ -45,7 +45,7 @@ public final class NodeAkkaConfig {
                       actor-system-terminate.timeout = 30 s
                     }
                   }
-                  # What is left for these is decisions, not records. A failover makes one for each replica.
+                  # What is left for these is decisions, not records.
                   actor {
                     default-dispatcher.fork-join-executor { parallelism-min = 2, parallelism-max = 16 }
                     internal-dispatcher.fork-join-executor { parallelism-min = 2, parallelism-max = 2 }

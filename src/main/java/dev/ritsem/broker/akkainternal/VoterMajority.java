@@ -162,7 +162,11 @@ public final class VoterMajority extends DowningStrategy {
       if (!reachesMajority(self)) {
         return CollectionConverters.asScala(java.util.Set.of(self)).toSet();
       }
-      Set<UniqueAddress> gone = majority.unreachableButNotIndirectlyConnected();
+      // Without those that are down already.
+      Set<UniqueAddress> gone =
+          only(
+              majority.nodesToDown(DownUnreachable$.MODULE$),
+              majority.unreachableButNotIndirectlyConnected()::contains);
       // Akka would also down the members that made the reports.
       return gone.isEmpty()
           ? gone

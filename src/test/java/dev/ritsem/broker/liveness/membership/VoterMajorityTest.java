@@ -522,6 +522,20 @@ class VoterMajorityTest {
     assertThat(downedNow()).containsExactlyInAnyOrder(FOURTH, FIFTH);
   }
 
+  @Test
+  void votersThatLoseEachOtherAreNotDownedWithAMemberThatIsDownAlready() {
+    majority.addUnreachable(broker(FOURTH).copy(MemberStatus.down()));
+    majority.addUnreachable(member(SECOND, MemberStatus.up()));
+    majority.addUnreachable(member(THIRD, MemberStatus.up()));
+    majority.setReachability(
+        Reachability.empty()
+            .unreachable(SELF, FOURTH)
+            .unreachable(SECOND, THIRD)
+            .unreachable(THIRD, SECOND));
+
+    assertThat(downedNow()).isEmpty();
+  }
+
   private DowningDelay delay(UniqueAddress self, int timeoutMs) {
     return new DowningDelay(
         self,

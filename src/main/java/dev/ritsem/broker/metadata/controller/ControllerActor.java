@@ -92,8 +92,11 @@ public final class ControllerActor
   /** A request of a client has begun to wait at the {@link ControllerEntrance}. */
   record ClientArrived() implements Command {}
 
-  /** A {@linkplain ControllerRequest#repeatingSender repeated} request waits at the entrance. */
-  record BrokerArrived(BrokerId sender) implements Command {}
+  /**
+   * A {@linkplain ControllerRequest#repeatingSender repeated} request waits at the entrance, which
+   * numbers them.
+   */
+  record BrokerArrived(BrokerId sender, long number) implements Command {}
 
   /** Ends the wait of requests whose senders no longer count them as pending. */
   record DropOverdue() implements Command {}
@@ -434,7 +437,7 @@ public final class ControllerActor
     if (!elected || remaining != null) {
       return Effect().stash();
     }
-    Ask<?> newest = entrance.takeNewestOf(command.sender());
+    Ask<?> newest = entrance.takeNewest(command);
     return newest == null ? Effect().noReply() : decide(image, newest, core.newVerdicts());
   }
 

@@ -19,8 +19,8 @@ import dev.ritsem.broker.metadata.controller.ControllerActor.BrokerArrived;
 import dev.ritsem.broker.metadata.controller.ControllerActor.ClientArrived;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
 import dev.ritsem.broker.metadata.controller.ControllerActor.DropOverdue;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,13 @@ public final class ControllerEntrance {
    * A broker's repetition takes the place of the request that it has given up. Otherwise a slow
    * controller would fall ever further behind, and respond only to requests that have timed out.
    */
-  private final Map<BrokerId, Ask<?>> newest = new ConcurrentHashMap<>();
+  private final Map<BrokerId, Repeated> newest = new HashMap<>();
+
+  /** Guarded by this, like {@link #newest}. */
+  private long arrivals;
+
+  /** A request, and the number of the first one that it has replaced, or else its own. */
+  private record Repeated(Ask<?> ask, long place) {}
 
   /** Sends a command to the controller of this entrance. Measures a client's request first. */
   public void pass(Command command, ActorRef<Command> controller) {
@@ -49,14 +55,22 @@ public final class ControllerEntrance {
     }
   }
 
-  private Command keep(BrokerId sender, Ask<?> ask) {
-    newest.put(sender, ask);
-    return new BrokerArrived(sender);
+  private synchronized Command keep(BrokerId sender, Ask<?> ask) {
+    long number = ++arrivals;
+    Repeated earlier = newest.get(sender);
+    newest.put(sender, new Repeated(ask, earlier == null ? number : earlier.place()));
+    // Also for a repetition, because a restart of the controller may have dropped the first.
+    return new BrokerArrived(sender, number);
   }
 
-  /** Null if the broker's newest request has had its turn. */
-  @Nullable Ask<?> takeNewestOf(BrokerId sender) {
-    return newest.remove(sender);
+  /** Null if the request that has arrived, or a repetition of it, has had its turn. */
+  synchronized @Nullable Ask<?> takeNewest(BrokerArrived arrived) {
+    Repeated repeated = newest.get(arrived.sender());
+    if (repeated == null || repeated.place() > arrived.number()) {
+      return null;
+    }
+    newest.remove(arrived.sender());
+    return repeated.ask();
   }
 
   /** Lets a request wait for its turn, or refuses it and returns false. */

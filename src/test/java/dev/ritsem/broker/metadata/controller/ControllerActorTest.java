@@ -668,7 +668,7 @@ class ControllerActorTest {
   }
 
   @Test
-  void aBusyControllerDecidesOnlyOnTheNewestProposalsOfEachBroker() {
+  void aBusyControllerDecidesOnlyOnTheNewestProposalsOfEachBroker() throws Exception {
     ActorRef<ControllerActor.Command> controller = spawn(1_000);
     TestProbe<ControllerActor.Command> backlog = actors.kit().createTestProbe();
     TestProbe<ControllerReply<List<AlterPartitionResult>>> givenUp = actors.kit().createTestProbe();
@@ -682,6 +682,16 @@ class ControllerActorTest {
     assertThat(waiting.receiveMessage(Duration.ofSeconds(ANSWER_MAX_S)).error())
         .isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED);
     givenUp.expectNoMessage(Duration.ZERO);
+
+    // The next request does not inherit the place of the repetition, in front of all that has come
+    // since.
+    entrance.pass(new ControllerActor.Ask<>(proposals, waiting.getRef()), backlog.getRef());
+    controller.tell(backlog.receiveMessage());
+    answer(
+        new ControllerProxy(controller, actors.system(), publisher).ask(new ReserveProducerIds()));
+    waiting.expectNoMessage(Duration.ZERO);
+    controller.tell(backlog.receiveMessage());
+    waiting.receiveMessage(Duration.ofSeconds(ANSWER_MAX_S));
   }
 
   private BrokerRegistration registerNode(Controller controller) throws Exception {

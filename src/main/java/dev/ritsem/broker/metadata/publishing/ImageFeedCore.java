@@ -96,7 +96,9 @@ final class ImageFeedCore {
     WholeImage whole = wholeImage;
     // A broker whose transfer was replaced takes part in the newer one. If it replaced that one in
     // turn, two brokers could prevent each other from ever receiving a whole image.
-    if (whole == null || request.offset() == 0 || whole.version() < request.transfer()) {
+    if (whole == null
+        || (request.offset() == 0 && whole.version() != image.version())
+        || whole.version() < request.transfer()) {
       whole = new WholeImage(image.version(), ImageTransfer.ofImage(image));
       wholeImage = whole;
     }

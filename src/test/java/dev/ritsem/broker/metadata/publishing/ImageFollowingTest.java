@@ -66,6 +66,16 @@ class ImageFollowingTest {
   }
 
   @Test
+  void anImageIsEncodedOnceForAllFollowers() {
+    feed.recovered(clusterOf(1, 2, 3));
+
+    ImageTransferPart first = answer(new ImageFollowerCore(ClusterImage.EMPTY).fetch());
+    ImageTransferPart second = answer(new ImageFollowerCore(ClusterImage.EMPTY).fetch());
+
+    assertThat(second.bytes().array()).isSameAs(first.bytes().array());
+  }
+
+  @Test
   void sendsNothingToAnUpToDateFollower() {
     feed.recovered(clusterOf(1));
     ClusterImage ahead = feed.image().apply(topic("x", 1));

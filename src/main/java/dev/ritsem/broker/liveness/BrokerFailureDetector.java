@@ -59,13 +59,16 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
 
   /** The controller's decision about a heartbeat; null after the time limit. */
   private record Decided(
-      HeartbeatReceived received, @Nullable ControllerReply<HeartbeatReply> reply)
+      HeartbeatReceived received,
+      long askedAtNanos,
+      @Nullable ControllerReply<HeartbeatReply> reply)
       implements Command {}
 
   private record Check() implements Command {}
 
   private final BrokerFailureDetectorCore core;
   private final DemotionCore demotions;
+  private final PendingDecisions pending = new PendingDecisions();
   private final ClusterMembers members;
   private final HeartbeatReceiver heartbeats;
   private final ActorRef<ControllerActor.Command> controller;
@@ -170,8 +173,12 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   }
 
   private void askController(HeartbeatReceived received) {
+    long now = clock.nanoTime();
+    if (!pending.tryBegin(received.heartbeat().broker(), now)) {
+      return;
+    }
     // Before the broker is unfenced: from then on no other process may register with its id.
-    brokers.accept(core.brokers(clock.nanoTime()));
+    brokers.accept(core.brokers(now));
     ActorRef<Command> self = getContext().getSelf();
     Callbacks.onComplete(
         AskPattern.<ControllerActor.Command, ControllerReply<HeartbeatReply>>ask(
@@ -179,7 +186,7 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
             replyTo -> new ControllerActor.Ask<>(forController(received.heartbeat()), replyTo),
             DECISION_LIMIT,
             getContext().getSystem().scheduler()),
-        (reply, late) -> self.tell(new Decided(received, reply)),
+        (reply, late) -> self.tell(new Decided(received, now, reply)),
         getContext().getExecutionContext());
   }
 
@@ -211,6 +218,7 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   }
 
   private Behavior<Command> onDecided(Decided command) {
+    pending.end(command.received().heartbeat().broker(), command.askedAtNanos());
     ControllerReply<HeartbeatReply> reply = command.reply();
     if (reply == null) {
       return this;

@@ -19,8 +19,10 @@ import dev.ritsem.broker.metadata.controller.ControllerActor.BrokerArrived;
 import dev.ritsem.broker.metadata.controller.ControllerActor.ClientArrived;
 import dev.ritsem.broker.metadata.controller.ControllerActor.Command;
 import dev.ritsem.broker.metadata.controller.ControllerActor.DropOverdue;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +38,9 @@ public final class ControllerEntrance {
    * A broker's repetition takes the place of the request that it has given up. Otherwise a slow
    * controller would fall ever further behind, and respond only to requests that have timed out.
    */
-  private final Map<BrokerId, Repeated> newest = new HashMap<>();
+  private final Map<BrokerId, Repeated> newest = new ConcurrentHashMap<>();
 
-  /** Guarded by this, like {@link #newest}. */
-  private long arrivals;
+  private final AtomicLong arrivals = new AtomicLong();
 
   /** A request, and the number of the first one that it has replaced, or else its own. */
   private record Repeated(Ask<?> ask, long place) {}
@@ -55,22 +56,22 @@ public final class ControllerEntrance {
     }
   }
 
-  private synchronized Command keep(BrokerId sender, Ask<?> ask) {
-    long number = ++arrivals;
-    Repeated earlier = newest.get(sender);
-    newest.put(sender, new Repeated(ask, earlier == null ? number : earlier.place()));
+  private Command keep(BrokerId sender, Ask<?> ask) {
+    long number = arrivals.incrementAndGet();
+    newest.merge(
+        sender, new Repeated(ask, number), (earlier, next) -> new Repeated(ask, earlier.place()));
     // Also for a repetition, because a restart of the controller may have dropped the first.
     return new BrokerArrived(sender, number);
   }
 
   /** Null if the request that has arrived, or a repetition of it, has had its turn. */
-  synchronized @Nullable Ask<?> takeNewest(BrokerArrived arrived) {
+  @Nullable Ask<?> takeNewest(BrokerArrived arrived) {
     Repeated repeated = newest.get(arrived.sender());
     if (repeated == null || repeated.place() > arrived.number()) {
       return null;
     }
-    newest.remove(arrived.sender());
-    return repeated.ask();
+    // Only the controller removes, and a repetition meanwhile keeps the place.
+    return Objects.requireNonNull(newest.remove(arrived.sender())).ask();
   }
 
   /** Lets a request wait for its turn, or refuses it and returns false. */

@@ -25,7 +25,6 @@ import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.metadata.voter.VotersImage;
 import dev.ritsem.wire.calls.RecordedChange;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality")
 public final class ImageChanges {
   /** Single partitions that one change names; more are counted. */
-  private static final int PARTITIONS_NAMED = 3;
+  static final int PARTITIONS_NAMED = 3;
 
   private final long version;
   private final long nowMs;
@@ -118,7 +117,8 @@ public final class ImageChanges {
       }
     }
     for (TopicId id : topics) {
-      found.topic(TopicsImage.of(before).find(id), TopicsImage.of(image).find(id), new TreeMap<>());
+      found.topic(
+          TopicsImage.of(before).find(id), TopicsImage.of(image).find(id), new LeaderMoves());
     }
     found.addDamage();
     return List.copyOf(found.changes);
@@ -215,26 +215,17 @@ public final class ImageChanges {
   }
 
   private void topics(TopicsImage before, TopicsImage after) {
-    // By the leader before and after: the partitions that moved.
-    Map<String, List<String>> moved = new TreeMap<>();
+    LeaderMoves moved = new LeaderMoves();
     for (TopicImage topic : after.all()) {
       topic(before.find(topic.id()), topic, moved);
     }
     before.all().stream()
         .filter(topic -> after.find(topic.id()) == null)
         .forEach(topic -> topic(topic, null, moved));
-    moved.forEach(
-        (way, partitions) ->
-            add(
-                RecordedChange.LEADER,
-                partitions.size() <= PARTITIONS_NAMED
-                    ? String.join(", ", partitions)
-                    : partitions.size() + " partitions",
-                way));
+    moved.describe((partitions, text) -> add(RecordedChange.LEADER, partitions, text));
   }
 
-  private void topic(
-      @Nullable TopicImage old, @Nullable TopicImage topic, Map<String, List<String>> moved) {
+  private void topic(@Nullable TopicImage old, @Nullable TopicImage topic, LeaderMoves moved) {
     if (old == topic) {
       return;
     }
@@ -252,7 +243,7 @@ public final class ImageChanges {
     }
   }
 
-  private void changed(TopicImage old, TopicImage topic, Map<String, List<String>> moved) {
+  private void changed(TopicImage old, TopicImage topic, LeaderMoves moved) {
     int count = topic.partitions().size();
     if (count > old.partitions().size()) {
       add(
@@ -267,20 +258,9 @@ public final class ImageChanges {
       PartitionRegistration is = topic.partitions().get(i);
       noteDamage(topic, i, RecoveryChanges.lost(was.recovery(), is.recovery()));
       if (was != is && !Objects.equals(was.leader(), is.leader())) {
-        moved
-            .computeIfAbsent(way(was.leader(), is.leader()), key -> new ArrayList<>())
-            .add(topic.name() + "-" + i);
+        moved.add(topic.name() + "-" + i, was.leader(), is.leader());
       }
     }
-  }
-
-  private static String way(@Nullable BrokerId from, @Nullable BrokerId to) {
-    if (to == null) {
-      return "lost the leader, node " + from;
-    }
-    return from == null
-        ? "led by node %s again".formatted(to)
-        : "moved from node %s to node %s".formatted(from, to);
   }
 
   private void brokerConfigs(BrokerConfigsImage before, BrokerConfigsImage after) {

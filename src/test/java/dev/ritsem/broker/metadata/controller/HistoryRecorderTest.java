@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HistoryRecorderTest {
@@ -87,6 +88,28 @@ class HistoryRecorderTest {
 
     assertThat(loggedWhenNode1IsFenced(first))
         .containsExactly("4 partitions: moved from node 1 to node 0");
+  }
+
+  @Test
+  void theLinesAboutLeadersDoNotGrowWithThePairsOfNodes() {
+    ClusterFixture large = ClusterFixture.ofBrokers(10);
+    for (int from = 0; from < 5; from++) {
+      for (int to = 5; to < 9; to++) {
+        large.assigned("t" + from + to, from, to);
+      }
+    }
+    large.assigned("solo", 0);
+    ClusterImage before = large.image;
+    IntStream.range(0, 5).forEach(large::fence);
+
+    assertThat(
+            ImageChanges.between(
+                before, large.image, 0, new DynamicBrokerSettings(LogSettings.all())))
+        .filteredOn(change -> change.kind().equals(RecordedChange.LEADER))
+        .extracting(RecordedChange::subject, RecordedChange::text)
+        .containsExactly(
+            tuple("solo-0", "lost the leader, node 0"),
+            tuple("20 partitions", "moved from 5 nodes to 4 nodes"));
   }
 
   private List<String> loggedWhenNode1IsFenced(HistoryRecorder recorder) {

@@ -143,21 +143,19 @@ final class AlpakkaKafka {
         get(metadata.getCommittedOffsets(partitions("alpakka-shared")));
     Map<TopicPartition, Long> ends = get(metadata.getEndOffsets(partitions("alpakka-shared")));
     metadata.close();
-    ends.forEach(
-        (partition, end) ->
-            check(
-                committed.get(partition).offset() == end,
-                partition + " ends at " + end + ", committed " + committed.get(partition)));
+    ends.forEach((partition, end) ->
+        check(
+            committed.get(partition).offset() == end,
+            partition + " ends at " + end + ", committed " + committed.get(partition)));
   }
 
   private Consumer.DrainingControl<Done> member(Numbers numbers) {
     return Consumer.committableSource(
             consumer("alpakka-readers"), Subscriptions.topics("alpakka-shared"))
-        .map(
-            message -> {
-              numbers.add(Integer.parseInt(message.record().value()));
-              return message.committableOffset();
-            })
+        .map(message -> {
+          numbers.add(Integer.parseInt(message.record().value()));
+          return message.committableOffset();
+        })
         .toMat(Committer.sink(committer), Consumer::createDrainingControl)
         .run(system);
   }
@@ -180,11 +178,10 @@ final class AlpakkaKafka {
                             .thenApply(values -> Pair.create(partition.first(), values)))
                 .take(PARTITIONS)
                 .runWith(Sink.seq(), system));
-    all.forEach(
-        partition ->
-            check(
-                partition.second().equals(valuesOf(partition.first().partition())),
-                partition.first() + " is not in order"));
+    all.forEach(partition ->
+        check(
+            partition.second().equals(valuesOf(partition.first().partition())),
+            partition.first() + " is not in order"));
     check(
         all.stream()
             .map(Pair::first)
@@ -229,17 +226,16 @@ final class AlpakkaKafka {
   private Consumer.DrainingControl<Done> copier(int failsAt) {
     return Transactional.source(
             consumer("alpakka-copiers"), Subscriptions.topics("alpakka-originals"))
-        .map(
-            message -> {
-              String value = message.record().value();
-              if (Integer.parseInt(value) == failsAt) {
-                throw new IllegalStateException("fails at " + value);
-              }
-              return ProducerMessage.single(
-                  new ProducerRecord<String, String>(
-                      "alpakka-copies", message.record().partition(), null, value),
-                  message.partitionOffset());
-            })
+        .map(message -> {
+          String value = message.record().value();
+          if (Integer.parseInt(value) == failsAt) {
+            throw new IllegalStateException("fails at " + value);
+          }
+          return ProducerMessage.single(
+              new ProducerRecord<String, String>(
+                  "alpakka-copies", message.record().partition(), null, value),
+              message.partitionOffset());
+        })
         .toMat(Transactional.sink(producer, "alpakka-copier"), Consumer::createDrainingControl)
         .run(system);
   }

@@ -30,11 +30,10 @@ final class StreamsApplication {
     KStream<String, String> in = builder.stream(args[2] + "-in");
     process(in, args[3]).to(args[2] + "-out");
     try (KafkaStreams streams = new KafkaStreams(builder.build(), config(args))) {
-      streams.setUncaughtExceptionHandler(
-          failure -> {
-            System.out.println("failed: " + rootCause(failure));
-            return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
-          });
+      streams.setUncaughtExceptionHandler(failure -> {
+        System.out.println("failed: " + rootCause(failure));
+        return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+      });
       streams.setStateListener((now, before) -> System.out.println(now));
       streams.start();
       System.in.readAllBytes();

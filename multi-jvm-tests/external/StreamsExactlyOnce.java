@@ -45,17 +45,15 @@ final class StreamsExactlyOnce {
       }
     }
     try (KafkaStreams streams = new KafkaStreams(builder.build(), config)) {
-      streams.setUncaughtExceptionHandler(
-          failure -> {
-            System.out.println("a thread is replaced after " + failure);
-            return StreamThreadExceptionResponse.REPLACE_THREAD;
-          });
-      streams.setStateListener(
-          (now, before) -> {
-            if (now == KafkaStreams.State.RUNNING) {
-              System.out.println("running");
-            }
-          });
+      streams.setUncaughtExceptionHandler(failure -> {
+        System.out.println("a thread is replaced after " + failure);
+        return StreamThreadExceptionResponse.REPLACE_THREAD;
+      });
+      streams.setStateListener((now, before) -> {
+        if (now == KafkaStreams.State.RUNNING) {
+          System.out.println("running");
+        }
+      });
       streams.start();
       System.in.readAllBytes();
       if (!streams.close(CLOSE_LIMIT)) {

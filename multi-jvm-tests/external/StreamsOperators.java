@@ -125,10 +125,8 @@ public final class StreamsOperators {
   }
 
   private void collect(KStream<String, String> stream) {
-    stream.process(
-        () ->
-            (Processor<String, String, Void, Void>)
-                record -> results.add(show(record.key(), record)));
+    stream.process(() ->
+        (Processor<String, String, Void, Void>) record -> results.add(show(record.key(), record)));
   }
 
   private void collect(KTable<Windowed<String>, String> table) {

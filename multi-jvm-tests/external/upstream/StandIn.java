@@ -216,25 +216,21 @@ public final class StandIn {
                 Map.of(
                     topic,
                     eager.entrySet().stream()
-                        .map(
-                            e ->
-                                new AlterConfigOp(
-                                    new ConfigEntry(e.getKey(), e.getValue()), change))
+                        .map(e ->
+                            new AlterConfigOp(new ConfigEntry(e.getKey(), e.getValue()), change))
                         .toList()))
             .all()
             .get();
-        await(
-            () -> {
-              try {
-                return Files.readAllLines(checkpoint).stream()
-                    .anyMatch(
-                        line ->
-                            line.startsWith(partition.topic() + " 0 ")
-                                && Long.parseLong(line.split(" ")[2]) >= end);
-              } catch (IOException notYet) {
-                return false;
-              }
-            });
+        await(() -> {
+          try {
+            return Files.readAllLines(checkpoint).stream()
+                .anyMatch(line ->
+                    line.startsWith(partition.topic() + " 0 ")
+                        && Long.parseLong(line.split(" ")[2]) >= end);
+          } catch (IOException notYet) {
+            return false;
+          }
+        });
       }
     }
   }

@@ -250,14 +250,13 @@ final class TestCluster {
     List<FeatureRequest.FeatureUpdate> lower = new ArrayList<>();
     FeaturesImage.of(node.images().current())
         .finalized()
-        .forEach(
-            (name, present) -> {
-              if (FEATURES.contains(name) && level(name) < present) {
-                lower.add(
-                    new FeatureRequest.FeatureUpdate(
-                        name, level(name), FeatureRequest.Direction.DOWNGRADE));
-              }
-            });
+        .forEach((name, present) -> {
+          if (FEATURES.contains(name) && level(name) < present) {
+            lower.add(
+                new FeatureRequest.FeatureUpdate(
+                    name, level(name), FeatureRequest.Direction.DOWNGRADE));
+          }
+        });
     if (!lower.isEmpty()) {
       node.controller()
           .ask(new FeatureRequest.UpdateFeatures(lower, false))
@@ -282,11 +281,8 @@ final class TestCluster {
             .mapToLong(UpstreamNode::metadataVersion)
             .max()
             .orElse(0);
-    StandIn.await(
-        () ->
-            nodes()
-                .filter(UpstreamNode::isRunning)
-                .allMatch(node -> node.metadataVersion() >= newest));
+    StandIn.await(() ->
+        nodes().filter(UpstreamNode::isRunning).allMatch(node -> node.metadataVersion() >= newest));
   }
 
   /** The test is over, so no leadership has to move. */

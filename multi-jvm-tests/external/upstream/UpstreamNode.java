@@ -86,12 +86,11 @@ final class UpstreamNode implements StartObserver, Feature {
     Map<String, String> settings = new HashMap<>();
     config
         .originals()
-        .forEach(
-            (key, value) -> {
-              if (value != null) {
-                settings.put(key, text(value));
-              }
-            });
+        .forEach((key, value) -> {
+          if (value != null) {
+            settings.put(key, text(value));
+          }
+        });
     settings.computeIfPresent(
         "listener.security.protocol.map", (key, text) -> text.replaceAll(",$", ""));
     return settings;

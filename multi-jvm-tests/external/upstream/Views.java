@@ -109,9 +109,8 @@ final class Views {
       case "remoteLogManagerOpt" ->
           Fake.convert(
               Optional.ofNullable(StandIn.storageOf(node.id))
-                  .map(
-                      storage ->
-                          new Fake().on("storageManager", a -> storage).as(RemoteLogManager.class)),
+                  .map(storage ->
+                      new Fake().on("storageManager", a -> storage).as(RemoteLogManager.class)),
               type);
       case "tokenCache" -> new Fake().on("tokens", a -> tokens()).as(type);
       case "credentialProvider" -> credentials();
@@ -202,10 +201,8 @@ final class Views {
   private static Optional<Node> address(BrokerRegistration broker, Object listener) {
     return broker
         .endpoint(((ListenerName) listener).value())
-        .map(
-            at ->
-                new Node(
-                    broker.id().value(), at.host(), at.port(), broker.rack(), broker.fenced()));
+        .map(at ->
+            new Node(broker.id().value(), at.host(), at.port(), broker.rack(), broker.fenced()));
   }
 
   private Fake metadata() {
@@ -227,14 +224,13 @@ final class Views {
             "getLeaderAndIsr",
             a ->
                 partition(a[0], a[1])
-                    .map(
-                        p ->
-                            new LeaderAndIsr(
-                                leader(p),
-                                p.leaderEpoch(),
-                                p.isr().stream().map(BrokerId::value).collect(Collectors.toList()),
-                                LeaderRecoveryState.RECOVERED,
-                                p.partitionEpoch())))
+                    .map(p ->
+                        new LeaderAndIsr(
+                            leader(p),
+                            p.leaderEpoch(),
+                            p.isr().stream().map(BrokerId::value).collect(Collectors.toList()),
+                            LeaderRecoveryState.RECOVERED,
+                            p.partitionEpoch())))
         .on(
             "getPartitionLeaderEndpoint",
             a ->
@@ -265,18 +261,17 @@ final class Views {
 
   private Optional<Object> replica(TopicPartition p) {
     return own(p)
-        .map(
-            found ->
-                new Fake()
-                    .on("isLeader", a -> leader(found) == node.id)
-                    .on(
-                        "leaderLogIfLocal",
-                        a -> leader(found) == node.id ? Optional.of(offsets(p)) : Optional.empty())
-                    .on(
-                        "leaderReplicaIdOpt",
-                        a -> Optional.ofNullable(found.leader()).map(BrokerId::value))
-                    .on("getLeaderEpoch", a -> found.leaderEpoch())
-                    .as(Partition.class));
+        .map(found ->
+            new Fake()
+                .on("isLeader", a -> leader(found) == node.id)
+                .on(
+                    "leaderLogIfLocal",
+                    a -> leader(found) == node.id ? Optional.of(offsets(p)) : Optional.empty())
+                .on(
+                    "leaderReplicaIdOpt",
+                    a -> Optional.ofNullable(found.leader()).map(BrokerId::value))
+                .on("getLeaderEpoch", a -> found.leaderEpoch())
+                .as(Partition.class));
   }
 
   /**
@@ -294,10 +289,9 @@ final class Views {
     Supplier<LogView> log =
         () -> {
           var id = new dev.ritsem.base.TopicPartition(p.topic(), p.partition());
-          StandIn.await(
-              () ->
-                  node.context().replicas().find(id) != null
-                      && node.context().replicas().find(id).view().log() != null);
+          StandIn.await(() ->
+              node.context().replicas().find(id) != null
+                  && node.context().replicas().find(id).view().log() != null);
           return node.context().replicas().find(id).view().log();
         };
     return new Fake()

@@ -60,14 +60,13 @@ final class AlpakkaStreams implements StreamsClient {
       Runnable onRecord) {
     return Consumer.committableSource(consumer(group), Subscriptions.topics(from))
         .take(count)
-        .map(
-            message -> {
-              onRecord.run();
-              return ProducerMessage.<byte[], byte[], Committable>single(
-                  new ProducerRecord<byte[], byte[]>(
-                      to, message.record().key(), message.record().value()),
-                  message.committableOffset());
-            })
+        .map(message -> {
+          onRecord.run();
+          return ProducerMessage.<byte[], byte[], Committable>single(
+              new ProducerRecord<byte[], byte[]>(
+                  to, message.record().key(), message.record().value()),
+              message.committableOffset());
+        })
         .runWith(
             Producer.committableSink(producer(producer), CommitterSettings.create(system)), system);
   }

@@ -42,12 +42,11 @@ final class KafkaStreamsRevenue {
             define(
                 arguments[0], Boolean.parseBoolean(arguments[4]), Boolean.getBoolean("suppress")),
             settings)) {
-      streams.setUncaughtExceptionHandler(
-          failure -> {
-            failure.printStackTrace();
-            Runtime.getRuntime().halt(1);
-            return null;
-          });
+      streams.setUncaughtExceptionHandler(failure -> {
+        failure.printStackTrace();
+        Runtime.getRuntime().halt(1);
+        return null;
+      });
       streams.start();
       System.in.readAllBytes();
     }

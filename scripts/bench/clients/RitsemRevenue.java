@@ -36,12 +36,11 @@ final class RitsemRevenue {
             ActorSystem.create("revenue"));
     instance
         .completion()
-        .exceptionally(
-            failure -> {
-              failure.printStackTrace();
-              Runtime.getRuntime().halt(1);
-              return null;
-            });
+        .exceptionally(failure -> {
+          failure.printStackTrace();
+          Runtime.getRuntime().halt(1);
+          return null;
+        });
     System.in.readAllBytes();
     instance.shutdown().toCompletableFuture().join();
     System.exit(0);

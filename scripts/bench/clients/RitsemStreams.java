@@ -88,14 +88,13 @@ final class RitsemStreams implements StreamsClient {
       Runnable onRecord) {
     return Consumer.committableSource(consumer().withGroupId(group), Subscriptions.topics(from))
         .take(count)
-        .map(
-            message -> {
-              onRecord.run();
-              return ProducerEnvelope.single(
-                  new ProducerRecord<byte[], byte[]>(
-                      to, message.record().key(), message.record().value()),
-                  message.committableOffset());
-            })
+        .map(message -> {
+          onRecord.run();
+          return ProducerEnvelope.single(
+              new ProducerRecord<byte[], byte[]>(
+                  to, message.record().key(), message.record().value()),
+              message.committableOffset());
+        })
         .runWith(Producer.committableSink(producer(producer), CommitterSettings.create()), system);
   }
 

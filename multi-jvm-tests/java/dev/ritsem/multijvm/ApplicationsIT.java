@@ -60,21 +60,20 @@ class ApplicationsIT {
         ExternalProgram.command("", "sh", "-c", "command -v gradle").exitCode() == 0,
         "Gradle is not installed");
 
-    withNode(
-        connection ->
-            ExternalProgram.execute(
-                    List.of(
-                        "gradle",
-                        "--no-daemon",
-                        "--quiet",
-                        "--project-dir=" + APPLICATIONS.resolve("gradle"),
-                        "--project-cache-dir=" + directory.resolve("cache"),
-                        "-PritsemVersion=" + version(),
-                        "-Pconnection=" + connection,
-                        "test"),
-                    "",
-                    Duration.ofMinutes(10))
-                .mustSucceed());
+    withNode(connection ->
+        ExternalProgram.execute(
+                List.of(
+                    "gradle",
+                    "--no-daemon",
+                    "--quiet",
+                    "--project-dir=" + APPLICATIONS.resolve("gradle"),
+                    "--project-cache-dir=" + directory.resolve("cache"),
+                    "-PritsemVersion=" + version(),
+                    "-Pconnection=" + connection,
+                    "test"),
+                "",
+                Duration.ofMinutes(10))
+            .mustSucceed());
   }
 
   private static void testWithMaven(Path project, Path connection) throws IOException {
@@ -140,14 +139,14 @@ class ApplicationsIT {
         Files.writeString(
             directory.resolve("pom.xml"),
             """
-        <project>
-          <modelVersion>4.0.0</modelVersion>
-          <groupId>example</groupId><artifactId>application</artifactId><version>1</version>
-          <dependencies><dependency>
-            <groupId>dev.ritsem</groupId><artifactId>ritsem-client</artifactId><version>%s</version>
-          </dependency></dependencies>
-        </project>
-        """
+            <project>
+              <modelVersion>4.0.0</modelVersion>
+              <groupId>example</groupId><artifactId>application</artifactId><version>1</version>
+              <dependencies><dependency>
+                <groupId>dev.ritsem</groupId><artifactId>ritsem-client</artifactId><version>%s</version>
+              </dependency></dependencies>
+            </project>
+            """
                 .formatted(version()));
     ExternalProgram.build(
             application,
@@ -157,10 +156,9 @@ class ApplicationsIT {
 
     assertThat(Files.readString(classPath).split(File.pathSeparator))
         .hasSizeLessThan(25)
-        .noneMatch(
-            jar ->
-                jar.matches(
-                    ".*(logback|log4j|netty|akka-cluster|akka-persistence|akka-projection|avro|micrometer|rocksdb).*"));
+        .noneMatch(jar ->
+            jar.matches(
+                ".*(logback|log4j|netty|akka-cluster|akka-persistence|akka-projection|avro|micrometer|rocksdb).*"));
   }
 
   private static String version() throws IOException {

@@ -52,17 +52,16 @@ class ConfluentRegistryClientIT {
   /** The registries by the ids of their nodes, which have successive ports. */
   private static Map<Integer, String> registries(int port, int nodes) {
     Map<Integer, String> urls = new TreeMap<>();
-    awaitAsserted(
-        () -> {
-          for (int next = port; next < port + PORTS_TRIED && urls.size() < nodes; next++) {
-            String url = "http://127.0.0.1:" + next;
-            int id = nodeAt(url);
-            if (id > 0) {
-              urls.put(id, url + "/registry");
-            }
-          }
-          assertThat(urls).hasSize(nodes);
-        });
+    awaitAsserted(() -> {
+      for (int next = port; next < port + PORTS_TRIED && urls.size() < nodes; next++) {
+        String url = "http://127.0.0.1:" + next;
+        int id = nodeAt(url);
+        if (id > 0) {
+          urls.put(id, url + "/registry");
+        }
+      }
+      assertThat(urls).hasSize(nodes);
+    });
     return urls;
   }
 
@@ -141,9 +140,8 @@ class ConfluentRegistryClientIT {
   }
 
   private static void awaitMore(RunningProgram client, int count) {
-    awaitAsserted(
-        () ->
-            assertThat(Integer.parseInt(client.ask("count", "registered ", LIMIT)))
-                .isGreaterThan(count));
+    awaitAsserted(() ->
+        assertThat(Integer.parseInt(client.ask("count", "registered ", LIMIT)))
+            .isGreaterThan(count));
   }
 }

@@ -54,12 +54,11 @@ record ExpectedFailures(Map<String, String> reasons) {
   /** A line for each test that has failed without being listed, or is listed and has not failed. */
   List<String> surprises(Map<String, String> outcomes) {
     List<String> surprises = new ArrayList<>();
-    outcomes.forEach(
-        (test, outcome) -> {
-          if (!outcome.equals(PASS) && !reasons.containsKey(test)) {
-            surprises.add(test + " fails");
-          }
-        });
+    outcomes.forEach((test, outcome) -> {
+      if (!outcome.equals(PASS) && !reasons.containsKey(test)) {
+        surprises.add(test + " fails");
+      }
+    });
     reasons.keySet().stream()
         .filter(test -> outcomes.getOrDefault(test, PASS).equals(PASS))
         .forEach(test -> surprises.add(test + " is listed, but has not failed"));

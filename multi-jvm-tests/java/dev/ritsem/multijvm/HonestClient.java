@@ -53,12 +53,11 @@ final class HonestClient implements AutoCloseable {
     assertThat(Clients.readAll(node, partition))
         .extracting(record -> new String(record.value(), UTF_8))
         .hasSize(served)
-        .satisfies(
-            values -> {
-              for (int i = 0; i < values.size(); i++) {
-                assertThat(values.get(i)).isEqualTo("honest " + i);
-              }
-            });
+        .satisfies(values -> {
+          for (int i = 0; i < values.size(); i++) {
+            assertThat(values.get(i)).isEqualTo("honest " + i);
+          }
+        });
   }
 
   private void run() {

@@ -218,19 +218,18 @@ class HostileBytesIT {
     for (int t = 0; t < SENDERS; t++) {
       long first = from + t;
       senders.add(
-          threads.submit(
-              () -> {
-                HostileInputs inputs = new HostileInputs(SEED, corpus);
-                try (HostileClient client = new HostileClient(node.address())) {
-                  for (long i = first; i < to; i += SENDERS) {
-                    if (ONLY < 0 || ONLY == i) {
-                      client.send(inputs.at(i));
-                    }
-                  }
-                  answered.addAndGet(client.answeredBytes());
+          threads.submit(() -> {
+            HostileInputs inputs = new HostileInputs(SEED, corpus);
+            try (HostileClient client = new HostileClient(node.address())) {
+              for (long i = first; i < to; i += SENDERS) {
+                if (ONLY < 0 || ONLY == i) {
+                  client.send(inputs.at(i));
                 }
-                return null;
-              }));
+              }
+              answered.addAndGet(client.answeredBytes());
+            }
+            return null;
+          }));
     }
     threads.shutdown();
     for (Future<?> sender : senders) {

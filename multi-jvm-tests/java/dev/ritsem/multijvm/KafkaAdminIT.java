@@ -72,13 +72,12 @@ class KafkaAdminIT {
 
     assertThat(description.partitions()).hasSize(3);
     assertThat(description.partitions())
-        .allSatisfy(
-            partition -> {
-              assertThat(partition.leader().id()).isEqualTo(node.nodeId());
-              assertThat(partition.leader().port()).isEqualTo(node.address().getPort());
-              assertThat(partition.isr()).hasSize(1);
-              assertThat(partition.replicas()).hasSize(1);
-            });
+        .allSatisfy(partition -> {
+          assertThat(partition.leader().id()).isEqualTo(node.nodeId());
+          assertThat(partition.leader().port()).isEqualTo(node.address().getPort());
+          assertThat(partition.isr()).hasSize(1);
+          assertThat(partition.replicas()).hasSize(1);
+        });
     assertThat(description.topicId()).isNotEqualTo(Uuid.ZERO_UUID);
     assertThat(Clients.answer(admin.listTopics().names())).contains("described");
     assertThat(
@@ -186,10 +185,9 @@ class KafkaAdminIT {
       Clients.produce(
           producer,
           IntStream.range(0, 100)
-              .mapToObj(
-                  i ->
-                      new ProducerRecord<byte[], byte[]>(
-                          "purged", 0, FIRST_TIME + i, null, Integer.toString(i).getBytes(UTF_8)))
+              .mapToObj(i ->
+                  new ProducerRecord<byte[], byte[]>(
+                      "purged", 0, FIRST_TIME + i, null, Integer.toString(i).getBytes(UTF_8)))
               .toList());
     }
 
@@ -218,12 +216,11 @@ class KafkaAdminIT {
   void theClusterHasThisOneNodeAndAName() {
     assertThat(Clients.answer(admin.describeCluster().nodes()))
         .singleElement()
-        .satisfies(
-            only -> {
-              assertThat(only.id()).isEqualTo(node.nodeId());
-              assertThat(only.host()).isEqualTo("127.0.0.1");
-              assertThat(only.port()).isEqualTo(node.address().getPort());
-            });
+        .satisfies(only -> {
+          assertThat(only.id()).isEqualTo(node.nodeId());
+          assertThat(only.host()).isEqualTo("127.0.0.1");
+          assertThat(only.port()).isEqualTo(node.address().getPort());
+        });
     assertThat(Clients.answer(admin.describeCluster().clusterId())).isNotEmpty();
     assertThat(Clients.answer(admin.describeCluster().controller()).id()).isEqualTo(node.nodeId());
   }

@@ -45,11 +45,10 @@ class KafkaAfterLongUseIT {
     node.start();
     try (MixedUse use = new MixedUse(node.bootstrap(), new Random(Seed.chosen()))) {
       FutureTask<Void> used =
-          new FutureTask<>(
-              () -> {
-                use.run(USE_OF_KAFKA.plus(USE));
-                return null;
-              });
+          new FutureTask<>(() -> {
+            use.run(USE_OF_KAFKA.plus(USE));
+            return null;
+          });
       new Thread(used, "use").start();
       Stopwatch.start().holdUntil(USE_OF_KAFKA);
       node.kill();

@@ -155,15 +155,14 @@ class KafkaRoundTripIT {
       }
     }
     try (Admin admin = Admin.create(client)) {
-      Patience.awaitAsserted(
-          () ->
-              assertThat(
-                      admin
-                          .listOffsets(Map.of(RIDES, OffsetSpec.earliestLocal()))
-                          .partitionResult(RIDES)
-                          .get()
-                          .offset())
-                  .isGreaterThan(before + TIERED_RECORDS / 2));
+      Patience.awaitAsserted(() ->
+          assertThat(
+                  admin
+                      .listOffsets(Map.of(RIDES, OffsetSpec.earliestLocal()))
+                      .partitionResult(RIDES)
+                      .get()
+                      .offset())
+              .isGreaterThan(before + TIERED_RECORDS / 2));
     }
     List<String> keys = new ArrayList<>();
     try (KafkaConsumer<String, String> consumer =

@@ -112,10 +112,9 @@ class KafkaTakeoverRunsIT {
     assertThat(metadataLog(data.resolve("a"))).hasBinaryContent(metadata);
     RitsemNode node = start(settings).get(LIMIT_S, TimeUnit.SECONDS);
     try {
-      Patience.awaitAsserted(
-          () ->
-              assertThat(ClusterContents.of(node.bootstrapServers()))
-                  .containsExactlyElementsOf(kafka.contents()));
+      Patience.awaitAsserted(() ->
+          assertThat(ClusterContents.of(node.bootstrapServers()))
+              .containsExactlyElementsOf(kafka.contents()));
     } finally {
       node.stop().toCompletableFuture().get(LIMIT_S, TimeUnit.SECONDS);
     }
@@ -267,11 +266,10 @@ class KafkaTakeoverRunsIT {
       String bootstrap, Map<TopicPartition, List<String>> partitions) {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       List<String> topics = partitions.keySet().stream().map(TopicPartition::topic).toList();
-      Patience.awaitAsserted(
-          () ->
-              assertThat(admin.describeTopics(topics).allTopicNames().get().values())
-                  .flatMap(topic -> topic.partitions())
-                  .allSatisfy(partition -> assertThat(partition.isr()).hasSize(NODES)));
+      Patience.awaitAsserted(() ->
+          assertThat(admin.describeTopics(topics).allTopicNames().get().values())
+              .flatMap(topic -> topic.partitions())
+              .allSatisfy(partition -> assertThat(partition.isr()).hasSize(NODES)));
     }
   }
 
@@ -295,13 +293,12 @@ class KafkaTakeoverRunsIT {
               () -> {
                 consumer
                     .poll(Duration.ofMillis(100))
-                    .forEach(
-                        record ->
-                            values
-                                .computeIfAbsent(
-                                    new TopicPartition(record.topic(), record.partition()),
-                                    first -> new ArrayList<>())
-                                .add(record.value()));
+                    .forEach(record ->
+                        values
+                            .computeIfAbsent(
+                                new TopicPartition(record.topic(), record.partition()),
+                                first -> new ArrayList<>())
+                            .add(record.value()));
                 return ends.entrySet().stream()
                     .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
               },

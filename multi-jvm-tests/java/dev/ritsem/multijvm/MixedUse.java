@@ -196,9 +196,8 @@ final class MixedUse implements AutoCloseable {
     Map<Long, Place> expected = new HashMap<>(acknowledged);
     expected
         .values()
-        .removeIf(
-            one ->
-                one.offset() < starts.getOrDefault(new TopicPartition(PLAIN, one.partition()), 0L));
+        .removeIf(one ->
+            one.offset() < starts.getOrDefault(new TopicPartition(PLAIN, one.partition()), 0L));
     assertThat(found).containsAllEntriesOf(expected);
   }
 
@@ -258,10 +257,9 @@ final class MixedUse implements AutoCloseable {
       throws ExecutionException, InterruptedException {
     List<AlterConfigOp> changed =
         configs.entrySet().stream()
-            .map(
-                one ->
-                    new AlterConfigOp(
-                        new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
+            .map(one ->
+                new AlterConfigOp(
+                    new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
             .toList();
     admin
         .incrementalAlterConfigs(

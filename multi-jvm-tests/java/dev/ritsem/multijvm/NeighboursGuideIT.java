@@ -240,10 +240,8 @@ class NeighboursGuideIT {
   private Map<String, Long> counts() {
     Map<String, Long> counts = new HashMap<>();
     committed("words")
-        .forEach(
-            record ->
-                counts.put(
-                    new String(record.key(), UTF_8), ByteBuffer.wrap(record.value()).getLong()));
+        .forEach(record ->
+            counts.put(new String(record.key(), UTF_8), ByteBuffer.wrap(record.value()).getLong()));
     return counts;
   }
 

@@ -69,11 +69,9 @@ class PackageIT {
       assertThat(node.said()).as("the JVM is silent").doesNotContain("WARNING:", "VM warning");
       assertThat(ProcessHandle.current().descendants())
           .as("runs with the Java of the package")
-          .anySatisfy(
-              process ->
-                  assertThat(process.info().command())
-                      .hasValueSatisfying(
-                          command -> assertThat(command).startsWith(home.toString())));
+          .anySatisfy(process ->
+              assertThat(process.info().command())
+                  .hasValueSatisfying(command -> assertThat(command).startsWith(home.toString())));
       String server = "127.0.0.1:" + port;
       tool(home, "", "topics", "--bootstrap-server", server, "--create", "--topic", "rides");
       tool(home, "hello\n", "produce", "--bootstrap-server", server, "--topic", "rides");

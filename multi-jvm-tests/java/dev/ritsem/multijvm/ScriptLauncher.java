@@ -56,19 +56,16 @@ final class ScriptLauncher implements NodeLauncher {
     }
     options
         .settings()
-        .forEach(
-            (key, value) ->
-                set(
-                    command,
-                    key,
-                    key.equals("listeners")
-                        ? listeners(
-                                clients.host(),
-                                clients.bound(),
-                                brokers == null ? 0 : brokers.bound())
-                            + ","
-                            + value
-                        : value));
+        .forEach((key, value) ->
+            set(
+                command,
+                key,
+                key.equals("listeners")
+                    ? listeners(
+                            clients.host(), clients.bound(), brokers == null ? 0 : brokers.bound())
+                        + ","
+                        + value
+                    : value));
     ProcessBuilder builder =
         new ProcessBuilder(
             options.disk().isEmpty()

@@ -69,11 +69,10 @@ class ActorProtocolRules {
         Stream.of(actor),
         actor.getPackage().getClasses().stream()
             .filter(ActorProtocolRules::behaves)
-            .filter(
-                other ->
-                    other.getSuperclass().stream()
-                        .flatMap(parent -> parent.getAllInvolvedRawTypes().stream())
-                        .anyMatch(type -> Optional.of(type).equals(protocol))));
+            .filter(other ->
+                other.getSuperclass().stream()
+                    .flatMap(parent -> parent.getAllInvolvedRawTypes().stream())
+                    .anyMatch(type -> Optional.of(type).equals(protocol))));
   }
 
   private static ArchCondition<JavaClass> haveAHandlerForEachMessage() {
@@ -89,16 +88,15 @@ class ActorProtocolRules {
         messages.stream()
             .flatMap(protocol -> protocol.getAllSubclasses().stream())
             .filter(message -> !message.isInterface())
-            .forEach(
-                message -> {
-                  String handler = "on" + message.getSimpleName();
-                  events.add(
-                      new SimpleConditionEvent(
-                          message,
-                          message.isRecord() && methods.contains(handler),
-                          "%s handles %s in %s"
-                              .formatted(actor.getSimpleName(), message.getSimpleName(), handler)));
-                });
+            .forEach(message -> {
+              String handler = "on" + message.getSimpleName();
+              events.add(
+                  new SimpleConditionEvent(
+                      message,
+                      message.isRecord() && methods.contains(handler),
+                      "%s handles %s in %s"
+                          .formatted(actor.getSimpleName(), message.getSimpleName(), handler)));
+            });
       }
     };
   }

@@ -270,10 +270,9 @@ class ArchitectureTest {
                 .filter(call -> call.getName().endsWith("Async"))
                 .filter(
                     call -> call.getTargetOwner().getPackageName().equals("java.util.concurrent"))
-                .filter(
-                    call ->
-                        call.getTarget().getRawParameterTypes().stream()
-                            .noneMatch(parameter -> parameter.isEquivalentTo(Executor.class)))
+                .filter(call ->
+                    call.getTarget().getRawParameterTypes().stream()
+                        .noneMatch(parameter -> parameter.isEquivalentTo(Executor.class)))
                 .map(JavaMethodCall::getDescription))
         .isEmpty();
   }

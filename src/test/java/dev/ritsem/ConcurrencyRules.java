@@ -175,10 +175,9 @@ class ConcurrencyRules {
                 call ->
                     call.getTargetOwner().isAssignableTo(Future.class)
                         && Set.of("get", "join").contains(call.getName())))
-        .filteredOn(
-            type ->
-                Stream.of("service.", "broker.http.", "broker.registry.", "wire.registryclient.")
-                    .anyMatch(type::startsWith))
+        .filteredOn(type ->
+            Stream.of("service.", "broker.http.", "broker.registry.", "wire.registryclient.")
+                .anyMatch(type::startsWith))
         // Its blocking methods are for the serdes of clients.
         .isSubsetOf("wire.registryclient.RegistryClient");
   }

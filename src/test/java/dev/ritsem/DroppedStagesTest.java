@@ -39,10 +39,8 @@ class DroppedStagesTest {
               compiler.getTask(
                   null, files, null, null, null, files.getJavaFileObjectsFromPaths(candidates()));
       for (CompilationUnitTree source : parser.parse()) {
-        new Drops(
-                () ->
-                    dropping.add(
-                        Path.of(source.getSourceFile().getName()).getFileName().toString()))
+        new Drops(() ->
+            dropping.add(Path.of(source.getSourceFile().getName()).getFileName().toString()))
             .scan(source, null);
       }
     }

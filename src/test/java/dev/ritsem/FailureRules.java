@@ -80,10 +80,9 @@ class FailureRules {
                 all,
                 unit ->
                     unit.getCallsFromSelf().stream()
-                        .anyMatch(
-                            call ->
-                                usual.contains(nameOf(call))
-                                    && call.getTarget().getRawParameterTypes().isEmpty())))
+                        .anyMatch(call ->
+                            usual.contains(nameOf(call))
+                                && call.getTarget().getRawParameterTypes().isEmpty())))
         .as("classes that read only names of the node, an operator or a tool's user")
         .containsOnly(
             "AwsRole", "BodySchemas", "ImageFormat", "ReplicaEventSerializer", "SubjectDocument");
@@ -119,10 +118,9 @@ class FailureRules {
 
   private static Stream<String> classesWith(JavaClasses all, Predicate<JavaCodeUnit> matches) {
     return all.stream()
-        .filter(
-            type ->
-                OUTSIDE_OF_NODES.stream()
-                    .noneMatch(part -> type.getName().startsWith("dev.ritsem." + part)))
+        .filter(type ->
+            OUTSIDE_OF_NODES.stream()
+                .noneMatch(part -> type.getName().startsWith("dev.ritsem." + part)))
         .filter(type -> type.getCodeUnits().stream().anyMatch(matches))
         .map(JavaClass::getSimpleName);
   }

@@ -51,13 +51,12 @@ class PublicApiTest {
 
     assertThat(TYPES.stream().flatMap(PublicApiTest::signatures))
         .hasSizeGreaterThan(500)
-        .filteredOn(
-            signature ->
-                RELOCATED.matcher(signature).find()
-                    || !own.matcher(signature)
-                        .results()
-                        .map(MatchResult::group)
-                        .allMatch(names::contains))
+        .filteredOn(signature ->
+            RELOCATED.matcher(signature).find()
+                || !own.matcher(signature)
+                    .results()
+                    .map(MatchResult::group)
+                    .allMatch(names::contains))
         .isEmpty();
   }
 
@@ -119,11 +118,10 @@ class PublicApiTest {
         .flatMap(Stream::of)
         .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
         .filter(member -> !member.getName().matches("equals|hashCode|toString"))
-        .map(
-            member ->
-                member instanceof Executable code
-                    ? code.toGenericString()
-                    : ((Field) member).toGenericString());
+        .map(member ->
+            member instanceof Executable code
+                ? code.toGenericString()
+                : ((Field) member).toGenericString());
   }
 
   private static boolean isVisible(Class<?> type) {

@@ -57,11 +57,8 @@ class RemovalRules {
     assertThat(
             classes.get(Removal.class).getAccessesToSelf().stream()
                 .filter(access -> access.getName().startsWith("destroy"))
-                .map(
-                    access ->
-                        access.getOriginOwner().getSimpleName()
-                            + "."
-                            + access.getOrigin().getName()))
+                .map(access ->
+                    access.getOriginOwner().getSimpleName() + "." + access.getOrigin().getName()))
         .hasSameElementsAs(MAY_DESTROY);
   }
 

@@ -25,10 +25,8 @@ class SimpleNamesTest {
     for (Path root : SOURCES) {
       Map<String, List<Path>> found = filesByName(root);
       assertThat(found).as("classes below %s", root).isNotEmpty();
-      found.forEach(
-          (name, files) ->
-              filesByName.merge(
-                  name, files, (a, b) -> Stream.concat(a.stream(), b.stream()).toList()));
+      found.forEach((name, files) ->
+          filesByName.merge(name, files, (a, b) -> Stream.concat(a.stream(), b.stream()).toList()));
     }
 
     filesByName.values().removeIf(files -> files.size() == 1);

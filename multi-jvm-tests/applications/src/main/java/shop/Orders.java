@@ -65,11 +65,10 @@ public final class Orders {
                 consumer(new StringDeserializer()).withGroupId(placed),
                 Subscriptions.topics(placed))
             .take(CODECS.size())
-            .map(
-                order ->
-                    ProducerEnvelope.single(
-                        new ProducerRecord<String, String>(shipped, order.record().value()),
-                        order.committableOffset()));
+            .map(order ->
+                ProducerEnvelope.single(
+                    new ProducerRecord<String, String>(shipped, order.record().value()),
+                    order.committableOffset()));
     await(shipping.runWith(Transactional.sink(producer(), placed), system));
   }
 

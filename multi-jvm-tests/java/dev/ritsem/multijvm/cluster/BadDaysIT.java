@@ -365,10 +365,8 @@ class BadDaysIT {
 
   private static boolean saysDiskIsFull(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .anyMatch(
-            cause ->
-                cause instanceof KafkaStorageException
-                    && cause.toString().contains("disk is full"));
+        .anyMatch(cause ->
+            cause instanceof KafkaStorageException && cause.toString().contains("disk is full"));
   }
 
   private void awaitWrites(KafkaProducer<byte[], byte[]> producer) {

@@ -67,10 +67,9 @@ class ClusterToolsIT {
     assertThat(startLogs)
         .hasSize(3)
         .allSatisfy(log -> assertThat(log).contains("Started node"))
-        .allSatisfy(
-            log ->
-                assertThat(log.lines().filter(line -> !SLOW_START.matcher(line).find()))
-                    .hasSizeLessThanOrEqualTo(10));
+        .allSatisfy(log ->
+            assertThat(log.lines().filter(line -> !SLOW_START.matcher(line).find()))
+                .hasSizeLessThanOrEqualTo(10));
   }
 
   @Test

@@ -104,16 +104,15 @@ class PausedLeaderIT {
   private static void mustNotBeStale(String question, WireConnection zombie, long end) {
     try {
       Optional<Long> answer = endIn(zombie.receive());
-      answer.ifPresent(
-          seen -> {
-            if (RealNodes.areKafka()) {
-              System.out.printf("the zombie's %s: %d of %d%n", question, seen, end);
-            } else {
-              assertThat(seen)
-                  .as("the end in the zombie's answer to %s", question)
-                  .isGreaterThanOrEqualTo(end);
-            }
-          });
+      answer.ifPresent(seen -> {
+        if (RealNodes.areKafka()) {
+          System.out.printf("the zombie's %s: %d of %d%n", question, seen, end);
+        } else {
+          assertThat(seen)
+              .as("the end in the zombie's answer to %s", question)
+              .isGreaterThanOrEqualTo(end);
+        }
+      });
     } catch (IOException closed) {
       // No answer is not a stale one.
     }

@@ -120,14 +120,13 @@ class SecuringRunningClusterIT {
   private int writeDuring(Map<String, Object> client, Step step) throws Exception {
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Integer> writer =
-        Background.supply(
-            () -> {
-              try {
-                return write(client, done);
-              } catch (Exception e) {
-                throw new IllegalStateException("a record was not acknowledged", e);
-              }
-            });
+        Background.supply(() -> {
+          try {
+            return write(client, done);
+          } catch (Exception e) {
+            throw new IllegalStateException("a record was not acknowledged", e);
+          }
+        });
     try {
       step.run();
     } finally {

@@ -52,12 +52,11 @@ final class NormalizedResponses {
       ObjectNode kept = JsonNodeFactory.instance.objectNode();
       answer
           .properties()
-          .forEach(
-              field -> {
-                if (!INCIDENTAL.contains(field.getKey())) {
-                  kept.set(field.getKey(), comparable(field.getValue(), names));
-                }
-              });
+          .forEach(field -> {
+            if (!INCIDENTAL.contains(field.getKey())) {
+              kept.set(field.getKey(), comparable(field.getValue(), names));
+            }
+          });
       return kept;
     }
     if (answer.isArray()) {

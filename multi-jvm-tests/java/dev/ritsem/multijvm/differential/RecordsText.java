@@ -86,12 +86,11 @@ final class RecordsText {
                 && batch.get("producerId").longValue() >= 0,
             -1);
     IntStream.range(0, batch.get("count").intValue())
-        .mapToObj(
-            i ->
-                new SimpleRecord(
-                    TIMESTAMP + i,
-                    batch.get("keyed").booleanValue() ? utf8("key-" + i) : null,
-                    utf8("value-" + i)))
+        .mapToObj(i ->
+            new SimpleRecord(
+                TIMESTAMP + i,
+                batch.get("keyed").booleanValue() ? utf8("key-" + i) : null,
+                utf8("value-" + i)))
         .forEach(builder::append);
     ByteBuffer built = builder.build().buffer();
     byte[] bytes = new byte[built.remaining()];

@@ -28,11 +28,8 @@ class ScenarioWriterTest {
             .toList();
     ServerMemory memory = new ServerMemory();
     assertThat(ScenarioWriter.write(api.id, "s0-", calls).steps())
-        .allSatisfy(
-            step ->
-                assertThat(
-                        MessageJson.request(
-                            step.api(), step.version(), memory.resolve(step.body())))
-                    .isNotNull());
+        .allSatisfy(step ->
+            assertThat(MessageJson.request(step.api(), step.version(), memory.resolve(step.body())))
+                .isNotNull());
   }
 }

@@ -59,13 +59,12 @@ class TieredTopicDifferenceIT {
   private static void assertSame(Function<TieredTopicView, Map<String, String>> scenario) {
     List<Map<String, String>> seen =
         both.stream()
-            .map(
-                node -> {
-                  try (TieredTopicView topic =
-                      new TieredTopicView("127.0.0.1:" + node.address().getPort())) {
-                    return scenario.apply(topic);
-                  }
-                })
+            .map(node -> {
+              try (TieredTopicView topic =
+                  new TieredTopicView("127.0.0.1:" + node.address().getPort())) {
+                return scenario.apply(topic);
+              }
+            })
             .toList();
     assertThat(seen.get(1)).isEqualTo(seen.get(0));
   }

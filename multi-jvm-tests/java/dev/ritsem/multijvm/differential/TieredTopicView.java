@@ -178,11 +178,10 @@ final class TieredTopicView implements AutoCloseable {
     for (int record : List.of(-1, 0, 7, 10, COPIED - 1, COPIED, RECORDS - 1, RECORDS)) {
       specs.put("at time " + record, OffsetSpec.forTimestamp(START_MS + record));
     }
-    specs.forEach(
-        (name, spec) ->
-            note(
-                when + name,
-                () -> admin.listOffsets(Map.of(partition, spec)).partitionResult(partition)));
+    specs.forEach((name, spec) ->
+        note(
+            when + name,
+            () -> admin.listOffsets(Map.of(partition, spec)).partitionResult(partition)));
   }
 
   /** The offsets of the first response with records, the exception, or nothing. */
@@ -258,10 +257,8 @@ final class TieredTopicView implements AutoCloseable {
 
   private KafkaFuture<Void> alter(Map<String, String> configs) {
     List<AlterConfigOp> operations = new ArrayList<>();
-    configs.forEach(
-        (name, value) ->
-            operations.add(
-                new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+    configs.forEach((name, value) ->
+        operations.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
     return admin
         .incrementalAlterConfigs(
             Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "changed"), operations))

@@ -123,21 +123,19 @@ final class Users {
   static List<Limited> limited() {
     List<Limited> all = new ArrayList<>();
     Map<AclOperation, Set<ResourceType>> byOperation = new EnumMap<>(AclOperation.class);
-    PERMISSIONS.forEach(
-        (type, operations) -> {
-          for (AclOperation operation : operations) {
-            all.add(new Limited(operation, EnumSet.of(type)));
-            byOperation
-                .computeIfAbsent(operation, first -> EnumSet.noneOf(ResourceType.class))
-                .add(type);
-          }
-        });
-    byOperation.forEach(
-        (operation, types) -> {
-          if (types.size() > 1) {
-            all.add(new Limited(operation, types));
-          }
-        });
+    PERMISSIONS.forEach((type, operations) -> {
+      for (AclOperation operation : operations) {
+        all.add(new Limited(operation, EnumSet.of(type)));
+        byOperation
+            .computeIfAbsent(operation, first -> EnumSet.noneOf(ResourceType.class))
+            .add(type);
+      }
+    });
+    byOperation.forEach((operation, types) -> {
+      if (types.size() > 1) {
+        all.add(new Limited(operation, types));
+      }
+    });
     all.add(new Limited(AclOperation.ALL, EnumSet.copyOf(PERMISSIONS.keySet())));
     return all;
   }

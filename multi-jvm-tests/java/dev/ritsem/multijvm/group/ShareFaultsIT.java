@@ -93,14 +93,13 @@ class ShareFaultsIT {
   /** The records of a load have its name as their key. */
   private List<NumberedLoad> startLoads(boolean isOrdered) {
     return IntStream.range(0, isOrdered ? KEYS : 1)
-        .mapToObj(
-            number ->
-                NumberedLoad.steady(
-                    "key-" + number,
-                    cluster,
-                    TOPIC,
-                    PARTITIONS,
-                    isOrdered ? RECORDS_PER_SECOND_AND_KEY : RECORDS_PER_SECOND))
+        .mapToObj(number ->
+            NumberedLoad.steady(
+                "key-" + number,
+                cluster,
+                TOPIC,
+                PARTITIONS,
+                isOrdered ? RECORDS_PER_SECOND_AND_KEY : RECORDS_PER_SECOND))
         .toList();
   }
 

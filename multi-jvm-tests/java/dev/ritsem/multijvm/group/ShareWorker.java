@@ -101,14 +101,13 @@ final class ShareWorker implements AutoCloseable {
       LockSupport.parkNanos(STALL.toNanos());
     }
     Map<TopicIdPartition, Optional<KafkaException>> results = consumer.commitSync(COMMIT_LIMIT);
-    results.forEach(
-        (partition, error) -> {
-          if (error.isEmpty()) {
-            settled.stream()
-                .filter(record -> record.partition() == partition.partition())
-                .forEach(ledger::settled);
-          }
-        });
+    results.forEach((partition, error) -> {
+      if (error.isEmpty()) {
+        settled.stream()
+            .filter(record -> record.partition() == partition.partition())
+            .forEach(ledger::settled);
+      }
+    });
   }
 
   private AcknowledgeType choose() {

@@ -97,11 +97,10 @@ final class WorkLedger {
   @Override
   public synchronized String toString() {
     Map<TopicPartition, String> shown = new HashMap<>();
-    processed.forEach(
-        (partition, seen) ->
-            shown.put(
-                partition,
-                "processed %d, committed %d".formatted(seen.cardinality(), committed(partition))));
+    processed.forEach((partition, seen) ->
+        shown.put(
+            partition,
+            "processed %d, committed %d".formatted(seen.cardinality(), committed(partition))));
     return shown + " " + violations;
   }
 }

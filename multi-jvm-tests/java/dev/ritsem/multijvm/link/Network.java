@@ -48,11 +48,10 @@ public final class Network implements AutoCloseable {
             accepted ->
                 diallers
                     .whoDialled(accepted)
-                    .map(
-                        from ->
-                            new TcpProxy.Directions(
-                                direction(from, owner, accepted.getLocalPort()),
-                                direction(owner, from, accepted.getLocalPort())))));
+                    .map(from ->
+                        new TcpProxy.Directions(
+                            direction(from, owner, accepted.getLocalPort()),
+                            direction(owner, from, accepted.getLocalPort())))));
   }
 
   /** One-way loss: what {@code from} sends to {@code to} does not arrive; responding do. */
@@ -107,12 +106,11 @@ public final class Network implements AutoCloseable {
   @Override
   public String toString() {
     Set<String> held = new TreeSet<>();
-    directions.forEach(
-        (pair, direction) -> {
-          if (direction.isHeld()) {
-            held.add(pair.from() + " to " + pair.to());
-          }
-        });
+    directions.forEach((pair, direction) -> {
+      if (direction.isHeld()) {
+        held.add(pair.from() + " to " + pair.to());
+      }
+    });
     return held.isEmpty() ? "every link carries" : "held: " + held;
   }
 

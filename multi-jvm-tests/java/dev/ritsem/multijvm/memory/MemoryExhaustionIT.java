@@ -202,11 +202,9 @@ class MemoryExhaustionIT {
     ApiKeys api = ApiKeys.forId(served.apiKey());
     short version = served.maxVersion();
     return IntStream.range(0, LargeRequest.variants())
-        .<Flood.Step>mapToObj(
-            variant ->
-                attacker ->
-                    attacker.sendOnce(
-                        api, version, LargeRequest.of(api, version, attacker, variant)))
+        .<Flood.Step>mapToObj(variant ->
+            attacker ->
+                attacker.sendOnce(api, version, LargeRequest.of(api, version, attacker, variant)))
         .toList();
   }
 
@@ -217,18 +215,17 @@ class MemoryExhaustionIT {
     String request = filledIn(route.replace("{cluster}", cluster)) + query;
     return Stream.concat(Stream.of(""), HttpFloods.LARGE_BODIES.stream())
         .limit(route.startsWith("P") ? Long.MAX_VALUE : 2)
-        .<Flood.Step>map(
-            body ->
-                attacker -> {
-                  if (route.contains("{instance}")) {
-                    attacker.http(
-                        "POST /kafka/consumers/" + Attacker.TOPIC,
-                        HttpFloods.JSON,
-                        "{'name':'" + Attacker.TOPIC + "'}");
-                  }
-                  attacker.http(request, HttpFloods.JSON, body);
-                  answered.add(route);
-                })
+        .<Flood.Step>map(body ->
+            attacker -> {
+              if (route.contains("{instance}")) {
+                attacker.http(
+                    "POST /kafka/consumers/" + Attacker.TOPIC,
+                    HttpFloods.JSON,
+                    "{'name':'" + Attacker.TOPIC + "'}");
+              }
+              attacker.http(request, HttpFloods.JSON, body);
+              answered.add(route);
+            })
         .toList();
   }
 
@@ -264,13 +261,11 @@ class MemoryExhaustionIT {
         .readTree(victim.get("/openapi"))
         .get("paths")
         .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .fieldNames()
-                    .forEachRemaining(
-                        method ->
-                            routes.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+        .forEach(path ->
+            path.getValue()
+                .fieldNames()
+                .forEachRemaining(
+                    method -> routes.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
     return routes;
   }
 

@@ -71,12 +71,11 @@ final class ShareFloods {
     List<AcknowledgementBatch> offsets =
         LongStream.iterate(range.firstOffset(), at -> at <= range.lastOffset(), at -> at + 2)
             .limit(20_000)
-            .mapToObj(
-                at ->
-                    new AcknowledgementBatch()
-                        .setFirstOffset(at)
-                        .setLastOffset(at)
-                        .setAcknowledgeTypes(List.of(RENEW)))
+            .mapToObj(at ->
+                new AcknowledgementBatch()
+                    .setFirstOffset(at)
+                    .setLastOffset(at)
+                    .setAcknowledgeTypes(List.of(RENEW)))
             .toList();
     AcknowledgeTopic topic = new AcknowledgeTopic().setTopicId(attacker.topicId());
     topic.partitions().add(new AcknowledgePartition().setAcknowledgementBatches(offsets));

@@ -26,10 +26,9 @@ final class Siege implements AutoCloseable {
     this.ended =
         CompletableFuture.allOf(
             attackers.stream()
-                .map(
-                    one ->
-                        CompletableFuture.runAsync(
-                            () -> repeat(flood, one), task -> new Thread(task, "attacker").start()))
+                .map(one ->
+                    CompletableFuture.runAsync(
+                        () -> repeat(flood, one), task -> new Thread(task, "attacker").start()))
                 .toArray(CompletableFuture[]::new));
   }
 

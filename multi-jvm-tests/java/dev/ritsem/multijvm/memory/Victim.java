@@ -86,10 +86,9 @@ final class Victim {
         KafkaFloods.DELAY_TARGET,
         Attacker.PARTITIONS,
         Map.of("ritsem.delayed.delivery.enable", "true"));
-    LogFloods.TOPICS.forEach(
-        (topic, configs) ->
-            Clients.createTopic(
-                node, topic, topic.equals(LogFloods.ROLLING) ? Attacker.PARTITIONS : 1, configs));
+    LogFloods.TOPICS.forEach((topic, configs) ->
+        Clients.createTopic(
+            node, topic, topic.equals(LogFloods.ROLLING) ? Attacker.PARTITIONS : 1, configs));
     Clients.createTopic(node, HONEST, 1, Map.of());
     allowUsers();
     try (Admin admin = Clients.admin(node)) {
@@ -125,12 +124,11 @@ final class Victim {
 
   private static Stream<AclBinding> owning(String user, String prefix) {
     return Stream.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
-        .map(
-            type ->
-                new AclBinding(
-                    new ResourcePattern(type, prefix, PatternType.PREFIXED),
-                    new AccessControlEntry(
-                        "User:" + user, "*", AclOperation.ALL, AclPermissionType.ALLOW)));
+        .map(type ->
+            new AclBinding(
+                new ResourcePattern(type, prefix, PatternType.PREFIXED),
+                new AccessControlEntry(
+                    "User:" + user, "*", AclOperation.ALL, AclPermissionType.ALLOW)));
   }
 
   /** Gives the attacker a permission that every client has without an authorizer. */

@@ -118,10 +118,8 @@ class KafkaStreamsDifferenceIT {
     }
     Optional<Input> firstPartner =
         join.inputs().stream()
-            .filter(
-                other ->
-                    !other.topic().equals(input.topic())
-                        && Objects.equals(other.key(), input.key()))
+            .filter(other ->
+                !other.topic().equals(input.topic()) && Objects.equals(other.key(), input.key()))
             .filter(other -> Math.abs(other.timeMs() - input.timeMs()) <= join.sizeMs())
             .filter(other -> remainingMs(join, other) >= 0)
             .findFirst();

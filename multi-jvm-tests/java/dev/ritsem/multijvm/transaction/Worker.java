@@ -147,14 +147,13 @@ final class Worker implements AutoCloseable {
           }
         }
       } finally {
-        closeQuietly(
-            () ->
-                consumer.close(
-                    CloseOptions.timeout(isCrashing ? Duration.ZERO : CLOSE_LIMIT)
-                        .withGroupMembershipOperation(
-                            isCrashing
-                                ? GroupMembershipOperation.REMAIN_IN_GROUP
-                                : GroupMembershipOperation.DEFAULT)));
+        closeQuietly(() ->
+            consumer.close(
+                CloseOptions.timeout(isCrashing ? Duration.ZERO : CLOSE_LIMIT)
+                    .withGroupMembershipOperation(
+                        isCrashing
+                            ? GroupMembershipOperation.REMAIN_IN_GROUP
+                            : GroupMembershipOperation.DEFAULT)));
       }
     } finally {
       // Without any time the producer does not even abort.

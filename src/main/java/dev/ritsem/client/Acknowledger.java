@@ -42,10 +42,9 @@ public final class Acknowledger {
             acknowledgement ->
                 acknowledgement
                     .send()
-                    .handle(
-                        (done, failure) ->
-                            new Result(
-                                acknowledgement,
-                                Optional.ofNullable(failure).map(CompletionCause::of))));
+                    .handle((done, failure) ->
+                        new Result(
+                            acknowledgement,
+                            Optional.ofNullable(failure).map(CompletionCause::of))));
   }
 }

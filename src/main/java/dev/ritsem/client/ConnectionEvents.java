@@ -45,12 +45,11 @@ public final class ConnectionEvents implements Consumer<ConnectionEvent> {
   /** The brokers with an open connection. */
   public synchronized Set<Broker> connected() {
     Set<Broker> connected = new HashSet<>();
-    newest.forEach(
-        (broker, event) -> {
-          if (event.kind() == ConnectionEvent.Kind.CONNECTED) {
-            connected.add(broker);
-          }
-        });
+    newest.forEach((broker, event) -> {
+      if (event.kind() == ConnectionEvent.Kind.CONNECTED) {
+        connected.add(broker);
+      }
+    });
     return connected;
   }
 
@@ -60,11 +59,10 @@ public final class ConnectionEvents implements Consumer<ConnectionEvent> {
    */
   public Source<ConnectionEvent, NotUsed> source() {
     return Source.<ConnectionEvent>queue(WAITING_MAX, OverflowStrategy.dropHead())
-        .mapMaterializedValue(
-            queue -> {
-              listen(queue);
-              return NotUsed.getInstance();
-            });
+        .mapMaterializedValue(queue -> {
+          listen(queue);
+          return NotUsed.getInstance();
+        });
   }
 
   private void listen(SourceQueueWithComplete<ConnectionEvent> queue) {

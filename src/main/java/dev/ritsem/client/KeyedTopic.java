@@ -163,14 +163,13 @@ public final class KeyedTopic<K, V> implements AutoCloseable {
       return completedFuture(Optional.empty());
     }
     return query(key, new KeyQuery(unread.from(), unread.to(), Integer.MAX_VALUE, false))
-        .thenApply(
-            page ->
-                Optional.of(
-                    Pair.create(
-                        new Unread(
-                            Math.max(unread.from(), page.erasedTo() + 1) + page.records().size(),
-                            Math.min(unread.to(), page.lastSequence())),
-                        page.records())));
+        .thenApply(page ->
+            Optional.of(
+                Pair.create(
+                    new Unread(
+                        Math.max(unread.from(), page.erasedTo() + 1) + page.records().size(),
+                        Math.min(unread.to(), page.lastSequence())),
+                    page.records())));
   }
 
   /** The key's last record; empty if it has none, or all are erased. */

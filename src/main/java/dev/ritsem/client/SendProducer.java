@@ -82,10 +82,9 @@ public final class SendProducer<K, V> implements AutoCloseable {
   static <K, V> ProducerResult<K, V, Done> acknowledged(ProducerResult<K, V, Done> result) {
     result
         .rejection()
-        .ifPresent(
-            cause -> {
-              throw new CompletionException(cause);
-            });
+        .ifPresent(cause -> {
+          throw new CompletionException(cause);
+        });
     return result;
   }
 
@@ -136,15 +135,14 @@ public final class SendProducer<K, V> implements AutoCloseable {
       ProducerResults<K, V, ?> results, P passThrough) {
     return new ProducerResults<>(
         results.results().stream()
-            .map(
-                result ->
-                    new ProducerResult<>(
-                        result.record(),
-                        result.partition(),
-                        result.offset(),
-                        result.timestampMs(),
-                        passThrough,
-                        result.rejection()))
+            .map(result ->
+                new ProducerResult<>(
+                    result.record(),
+                    result.partition(),
+                    result.offset(),
+                    result.timestampMs(),
+                    passThrough,
+                    result.rejection()))
             .toList(),
         passThrough);
   }

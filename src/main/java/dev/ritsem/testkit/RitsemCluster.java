@@ -230,11 +230,10 @@ public final class RitsemCluster implements AutoCloseable {
         () ->
             admin()
                 .describeTopic(topic)
-                .thenApply(
-                    description ->
-                        Optional.ofNullable(description.partitions().get(partition).leader())
-                            .filter(leader -> !leader.isEmpty())
-                            .map(Node::id)));
+                .thenApply(description ->
+                    Optional.ofNullable(description.partitions().get(partition).leader())
+                        .filter(leader -> !leader.isEmpty())
+                        .map(Node::id)));
   }
 
   /**

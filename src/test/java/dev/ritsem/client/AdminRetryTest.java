@@ -126,11 +126,8 @@ class AdminRetryTest {
     assertThatThrownBy(() -> get(admin.describeTopic("missing")))
         .cause()
         .isInstanceOf(UnknownTopicOrPartitionException.class);
-    assertThatThrownBy(
-            () ->
-                get(
-                    admin.listOffsets(
-                        Map.of(new TopicPartition("missing", 0), OffsetQuery.latest()))))
+    assertThatThrownBy(() ->
+            get(admin.listOffsets(Map.of(new TopicPartition("missing", 0), OffsetQuery.latest()))))
         .cause()
         .isInstanceOf(UnknownTopicOrPartitionException.class);
   }
@@ -200,15 +197,14 @@ class AdminRetryTest {
       ErrorCode error = script.isEmpty() ? ErrorCode.NONE : script.remove();
       request
           .topics()
-          .forEach(
-              topic ->
-                  answer
-                      .topics()
-                      .add(
-                          new CreatableTopicResult()
-                              .setName(topic.name())
-                              .setErrorCode(error.code())
-                              .setErrorMessage("in the broker's words")));
+          .forEach(topic ->
+              answer
+                  .topics()
+                  .add(
+                      new CreatableTopicResult()
+                          .setName(topic.name())
+                          .setErrorCode(error.code())
+                          .setErrorMessage("in the broker's words")));
       return answer;
     }
 

@@ -54,12 +54,11 @@ class AssignmentHandlerTest {
       Map<TopicPartition, AssignmentStart<String>> starts = new HashMap<>();
       partitions.stream()
           .filter(partition -> partition.partition() < 2)
-          .forEach(
-              partition ->
-                  starts.put(
-                      partition,
-                      AssignmentStart.atOffset(
-                          10 + partition.partition(), "state of " + partition.partition())));
+          .forEach(partition ->
+              starts.put(
+                  partition,
+                  AssignmentStart.atOffset(
+                      10 + partition.partition(), "state of " + partition.partition())));
       return CompletableFuture.supplyAsync(() -> starts);
     }
 
@@ -99,17 +98,15 @@ class AssignmentHandlerTest {
                 })
             .toMat(Sink.ignore(), Keep.left())
             .run(cluster.system());
-    await(
-        () ->
-            read.values().stream()
-                    .mapToInt(
-                        values -> {
-                          synchronized (values) {
-                            return values.size();
-                          }
-                        })
-                    .sum()
-                == 39);
+    await(() ->
+        read.values().stream()
+                .mapToInt(values -> {
+                  synchronized (values) {
+                    return values.size();
+                  }
+                })
+                .sum()
+            == 39);
 
     assertThat(read.get(0)).containsExactlyElementsOf(valuesOf(0, 10, 10));
     assertThat(read.get(1)).containsExactlyElementsOf(valuesOf(1, 11, 9));
@@ -129,16 +126,15 @@ class AssignmentHandlerTest {
     String topic = cluster.createTopic(way, 1);
     AssignmentHandler<NotUsed> silent = partitions -> new CompletableFuture<>();
 
-    assertThatThrownBy(
-            () ->
-                get(
-                    Consumer.plainPartitionedSource(
-                            cluster
-                                .member(way, "silent-" + way)
-                                .with(ConsumerKeys.ASSIGNMENT_TIMEOUT_MS, 100L),
-                            Subscriptions.topics(topic),
-                            silent)
-                        .runWith(Sink.ignore(), cluster.system())))
+    assertThatThrownBy(() ->
+            get(
+                Consumer.plainPartitionedSource(
+                        cluster
+                            .member(way, "silent-" + way)
+                            .with(ConsumerKeys.ASSIGNMENT_TIMEOUT_MS, 100L),
+                        Subscriptions.topics(topic),
+                        silent)
+                    .runWith(Sink.ignore(), cluster.system())))
         .cause()
         .isInstanceOf(TimeoutException.class)
         .hasMessageContaining(topic + "-0");

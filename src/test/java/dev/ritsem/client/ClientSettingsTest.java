@@ -24,16 +24,10 @@ class ClientSettingsTest {
 
   @Test
   void aTooShortDeliveryTimeoutIsRejectedImmediately() {
-    assertThatThrownBy(
-            () ->
-                producer(
-                    Map.of(
-                        "delivery.timeout.ms",
-                        "1000",
-                        "request.timeout.ms",
-                        "1000",
-                        "linger.ms",
-                        "1")))
+    assertThatThrownBy(() ->
+            producer(
+                Map.of(
+                    "delivery.timeout.ms", "1000", "request.timeout.ms", "1000", "linger.ms", "1")))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("delivery.timeout.ms (1000)");
   }
@@ -43,9 +37,8 @@ class ClientSettingsTest {
     for (Map.Entry<String, String> wrong :
         Map.of("acks", "1", "retries", "0", "max.in.flight.requests.per.connection", "6")
             .entrySet()) {
-      assertThatThrownBy(
-              () ->
-                  producer(Map.of("enable.idempotence", "true", wrong.getKey(), wrong.getValue())))
+      assertThatThrownBy(() ->
+              producer(Map.of("enable.idempotence", "true", wrong.getKey(), wrong.getValue())))
           .isInstanceOf(SettingsException.class)
           .hasMessageContaining(wrong.getKey());
       assertThat(producer(Map.of(wrong.getKey(), wrong.getValue())).idempotent()).isFalse();
@@ -60,10 +53,9 @@ class ClientSettingsTest {
     assertThatThrownBy(() -> producer(Map.of()).withAcks("2"))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("acks");
-    assertThatThrownBy(
-            () ->
-                ConsumerSettings.create(new StringDeserializer(), new StringDeserializer())
-                    .withAutoOffsetReset("sometimes"))
+    assertThatThrownBy(() ->
+            ConsumerSettings.create(new StringDeserializer(), new StringDeserializer())
+                .withAutoOffsetReset("sometimes"))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("auto.offset.reset");
   }

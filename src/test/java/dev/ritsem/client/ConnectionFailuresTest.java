@@ -82,12 +82,11 @@ class ConnectionFailuresTest {
     var sent =
         Source.range(0, count - 1)
             .map(i -> new ProducerRecord<String, String>("t", 0, null, "v" + i))
-            .wireTap(
-                record -> {
-                  if (record.value().endsWith("777")) {
-                    broker.cutConnections();
-                  }
-                })
+            .wireTap(record -> {
+              if (record.value().endsWith("777")) {
+                broker.cutConnections();
+              }
+            })
             .runWith(Producer.sink(producing()), system);
     var read =
         Consumer.plainSource(consuming(), Subscriptions.topics("t").startingAt(StartAt.earliest()))
@@ -114,9 +113,8 @@ class ConnectionFailuresTest {
                         .with(ConnectionKeys.REQUEST_TIMEOUT_MS, 200)
                         .withConnectionListener(events::add)),
                 system);
-    await(
-        () ->
-            events.stream().anyMatch(event -> event.kind() == ConnectionEvent.Kind.CONNECT_FAILED));
+    await(() ->
+        events.stream().anyMatch(event -> event.kind() == ConnectionEvent.Kind.CONNECT_FAILED));
     broker.silent(false);
 
     get(sent);
@@ -127,29 +125,27 @@ class ConnectionFailuresTest {
   void streamsWithoutABrokerFailAtTheTimeoutWithTheTriedAddresses() throws Exception {
     String nowhere = "127.0.0.1:" + FreePorts.next();
 
-    assertThatThrownBy(
-            () ->
-                get(
-                    Source.single(new ProducerRecord<String, String>("t", "v"))
-                        .runWith(
-                            Producer.sink(
-                                producing()
-                                    .withBootstrapServers(nowhere)
-                                    .with(ConnectionKeys.BROKER_UNAVAILABLE_MAX_MS, 1_500L)),
-                            system)))
+    assertThatThrownBy(() ->
+            get(
+                Source.single(new ProducerRecord<String, String>("t", "v"))
+                    .runWith(
+                        Producer.sink(
+                            producing()
+                                .withBootstrapServers(nowhere)
+                                .with(ConnectionKeys.BROKER_UNAVAILABLE_MAX_MS, 1_500L)),
+                        system)))
         .cause()
         .isInstanceOf(BrokersUnavailableException.class)
         .hasMessageContaining(nowhere)
         .hasMessageContaining("refused");
-    assertThatThrownBy(
-            () ->
-                get(
-                    Consumer.plainSource(
-                            consuming()
-                                .withBootstrapServers(nowhere)
-                                .with(ConnectionKeys.BROKER_UNAVAILABLE_MAX_MS, 1_500L),
-                            Subscriptions.topics("t"))
-                        .runWith(Sink.ignore(), system)))
+    assertThatThrownBy(() ->
+            get(
+                Consumer.plainSource(
+                        consuming()
+                            .withBootstrapServers(nowhere)
+                            .with(ConnectionKeys.BROKER_UNAVAILABLE_MAX_MS, 1_500L),
+                        Subscriptions.topics("t"))
+                    .runWith(Sink.ignore(), system)))
         .cause()
         .isInstanceOf(BrokersUnavailableException.class)
         .hasMessageContaining(nowhere);
@@ -165,12 +161,10 @@ class ConnectionFailuresTest {
     int last = stored.limit() - 1;
     stored.put(last, (byte) ~stored.get(last));
 
-    assertThatThrownBy(
-            () ->
-                get(
-                    Consumer.plainSource(
-                            consuming(), Subscriptions.assignmentWithOffset(partition, 0))
-                        .runWith(Sink.ignore(), system)))
+    assertThatThrownBy(() ->
+            get(
+                Consumer.plainSource(consuming(), Subscriptions.assignmentWithOffset(partition, 0))
+                    .runWith(Sink.ignore(), system)))
         .cause()
         .isInstanceOf(KafkaException.class)
         .hasMessageContaining("t-1 at offset 0")
@@ -194,17 +188,15 @@ class ConnectionFailuresTest {
                     .with(ConsumerKeys.MAX_PARTITION_FETCH_BYTES, 1),
                 Subscriptions.assignmentWithOffset(new TopicPartition("t", 1), 0))
             .to(
-                Sink.foreach(
-                    partition -> {
-                      var unused =
-                          fetched
-                              .thenCompose(
-                                  done ->
-                                      partition
-                                          .second()
-                                          .runForeach(record -> read.add(record.value()), system))
-                              .whenComplete((done, failure) -> ended.complete(Done.getInstance()));
-                    }))
+                Sink.foreach(partition -> {
+                  var unused =
+                      fetched
+                          .thenCompose(done ->
+                              partition
+                                  .second()
+                                  .runForeach(record -> read.add(record.value()), system))
+                          .whenComplete((done, failure) -> ended.complete(Done.getInstance()));
+                }))
             .run(system);
     await(() -> get(control.metrics()).fetches() >= 2);
 
@@ -239,10 +231,9 @@ class ConnectionFailuresTest {
             .runWith(
                 Producer.sink(
                     producing()
-                        .withRejectionPolicy(
-                            rejection -> {
-                              throw new IllegalStateException("no decision");
-                            })),
+                        .withRejectionPolicy(rejection -> {
+                          throw new IllegalStateException("no decision");
+                        })),
                 system);
 
     assertThatThrownBy(() -> get(sent)).cause().hasMessage("no decision");

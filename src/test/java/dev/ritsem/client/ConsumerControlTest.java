@@ -139,12 +139,11 @@ class ConsumerControlTest {
     Control control =
         Consumer.committableSource(cluster.member(way, group), Subscriptions.topics(topic))
             .toMat(
-                Sink.foreach(
-                    message -> {
-                      synchronized (read) {
-                        read.add(message);
-                      }
-                    }),
+                Sink.foreach(message -> {
+                  synchronized (read) {
+                    read.add(message);
+                  }
+                }),
                 Keep.left())
             .run(cluster.system());
     await(() -> size(read) == 10);
@@ -180,12 +179,11 @@ class ConsumerControlTest {
         Consumer.progressSource(
                 cluster.consuming(way), Subscriptions.topics(topic).startingAt(StartAt.earliest()))
             .toMat(
-                Sink.foreach(
-                    element -> {
-                      synchronized (read) {
-                        read.add(element);
-                      }
-                    }),
+                Sink.foreach(element -> {
+                  synchronized (read) {
+                    read.add(element);
+                  }
+                }),
                 Keep.left())
             .run(cluster.system());
     await(() -> size(read) == 12);
@@ -266,12 +264,11 @@ class ConsumerControlTest {
                   element ->
                       admin
                           .listConsumerGroupOffsets(group)
-                          .thenApply(
-                              offsets ->
-                                  List.<Object>of(
-                                      element.first(),
-                                      committed(offsets, only)
-                                          > element.second().partitionOffset().offset())))
+                          .thenApply(offsets ->
+                              List.<Object>of(
+                                  element.first(),
+                                  committed(offsets, only)
+                                      > element.second().partitionOffset().offset())))
               .toMat(Sink.<List<Object>>seq(), Keep.both())
               .run(cluster.system());
       List<List<Object>> passed = get(running.second());
@@ -319,12 +316,11 @@ class ConsumerControlTest {
               .mapConcat(message -> message.committableOffset().parts(3))
               .take(6 * 3 + 2)
               .grouped(20)
-              .mapConcat(
-                  parts -> {
-                    List<CommittablePart> reversed = new ArrayList<>(parts);
-                    Collections.reverse(reversed);
-                    return reversed;
-                  })
+              .mapConcat(parts -> {
+                List<CommittablePart> reversed = new ArrayList<>(parts);
+                Collections.reverse(reversed);
+                return reversed;
+              })
               .toMat(Committer.sink(CommitterSettings.create()), Keep.both())
               .run(cluster.system());
       get(running.second());
@@ -384,12 +380,11 @@ class ConsumerControlTest {
           Consumer.committableSource(
                   cluster.member(way, "late-" + way + policy), Subscriptions.topics(topic))
               .toMat(
-                  Sink.foreach(
-                      message -> {
-                        synchronized (read) {
-                          read.add(message);
-                        }
-                      }),
+                  Sink.foreach(message -> {
+                    synchronized (read) {
+                      read.add(message);
+                    }
+                  }),
                   Keep.left())
               .run(cluster.system());
       await(() -> size(read) == 10);

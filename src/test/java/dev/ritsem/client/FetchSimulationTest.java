@@ -96,16 +96,15 @@ class FetchSimulationTest {
             Set.of("t"), Position.earliest(), Map.of(), Map.of(), Optional.of(Position.latest()));
       }
       Map<TopicPartition, Position> starts = new HashMap<>();
-      cluster.partitions.forEach(
-          (name, partition) -> {
-            long first = (long) (random.nextDouble() * partition.endOffset());
-            firstOffsets.put(name, first);
-            starts.put(
-                name,
-                random.nextBoolean() || partition.endOffset() == 0
-                    ? new Position.Known(first)
-                    : new Position.Lookup(first));
-          });
+      cluster.partitions.forEach((name, partition) -> {
+        long first = (long) (random.nextDouble() * partition.endOffset());
+        firstOffsets.put(name, first);
+        starts.put(
+            name,
+            random.nextBoolean() || partition.endOffset() == 0
+                ? new Position.Known(first)
+                : new Position.Lookup(first));
+      });
       return new ReadPlan(
           Set.of(), Position.earliest(), starts, Map.of(), Optional.of(Position.latest()));
     }
@@ -142,11 +141,10 @@ class FetchSimulationTest {
             .isLessThanOrEqualTo(PREFETCH_BYTES + (long) BATCH_BYTES_MAX * cluster.brokers.size());
       }
       assertThat(core.isDone()).as("everything is read").isTrue();
-      cluster.partitions.forEach(
-          (name, partition) ->
-              assertThat(delivered.getOrDefault(name, firstOffsets.getOrDefault(name, -1L)))
-                  .as("next offset of " + name)
-                  .isEqualTo(partition.endOffset()));
+      cluster.partitions.forEach((name, partition) ->
+          assertThat(delivered.getOrDefault(name, firstOffsets.getOrDefault(name, -1L)))
+              .as("next offset of " + name)
+              .isEqualTo(partition.endOffset()));
     }
 
     private void take(int demand) {

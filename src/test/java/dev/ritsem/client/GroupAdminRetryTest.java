@@ -162,11 +162,8 @@ class GroupAdminRetryTest {
     broker.coordinator(ErrorCode.NONE);
     broker.committed(ErrorCode.UNKNOWN_MEMBER_ID);
 
-    assertThatThrownBy(
-            () ->
-                get(
-                    admin.alterConsumerGroupOffsets(
-                        "g", Map.of(PARTITION, new OffsetAndMetadata(3)))))
+    assertThatThrownBy(() ->
+            get(admin.alterConsumerGroupOffsets("g", Map.of(PARTITION, new OffsetAndMetadata(3)))))
         .cause()
         .hasMessageContaining("rides-1")
         .isInstanceOfSatisfying(
@@ -219,14 +216,13 @@ class GroupAdminRetryTest {
           new FindCoordinatorResponseData()
               .setCoordinators(
                   Arrays.stream(groups)
-                      .map(
-                          group ->
-                              new FindCoordinatorResponseData.Coordinator()
-                                  .setKey(group)
-                                  .setNodeId(5)
-                                  .setHost("localhost")
-                                  .setPort(9_092)
-                                  .setErrorCode(error.code()))
+                      .map(group ->
+                          new FindCoordinatorResponseData.Coordinator()
+                              .setKey(group)
+                              .setNodeId(5)
+                              .setHost("localhost")
+                              .setPort(9_092)
+                              .setErrorCode(error.code()))
                       .toList()));
     }
 
@@ -264,15 +260,14 @@ class GroupAdminRetryTest {
 
     void consumerGroups(Map<String, ErrorCode> groups) {
       ConsumerGroupDescribeResponseData response = new ConsumerGroupDescribeResponseData();
-      groups.forEach(
-          (group, error) ->
-              response
-                  .groups()
-                  .add(
-                      new ConsumerGroupDescribeResponseData.DescribedGroup()
-                          .setGroupId(group)
-                          .setGroupState("Stable")
-                          .setErrorCode(error.code())));
+      groups.forEach((group, error) ->
+          response
+              .groups()
+              .add(
+                  new ConsumerGroupDescribeResponseData.DescribedGroup()
+                      .setGroupId(group)
+                      .setGroupState("Stable")
+                      .setErrorCode(error.code())));
       answer(ApiKeys.CONSUMER_GROUP_DESCRIBE, response);
     }
 
@@ -282,17 +277,16 @@ class GroupAdminRetryTest {
 
     void classicGroups(String protocolType, Map<String, ErrorCode> groups) {
       DescribeGroupsResponseData response = new DescribeGroupsResponseData();
-      groups.forEach(
-          (group, error) ->
-              response
-                  .groups()
-                  .add(
-                      new DescribeGroupsResponseData.DescribedGroup()
-                          .setGroupId(group)
-                          .setGroupState("Stable")
-                          .setProtocolType(protocolType)
-                          .setProtocolData("range")
-                          .setErrorCode(error.code())));
+      groups.forEach((group, error) ->
+          response
+              .groups()
+              .add(
+                  new DescribeGroupsResponseData.DescribedGroup()
+                      .setGroupId(group)
+                      .setGroupState("Stable")
+                      .setProtocolType(protocolType)
+                      .setProtocolData("range")
+                      .setErrorCode(error.code())));
       answer(ApiKeys.DESCRIBE_GROUPS, response);
     }
 
@@ -341,14 +335,11 @@ class GroupAdminRetryTest {
           .add(new MetadataResponseBroker().setNodeId(5).setHost("localhost").setPort(9_092));
       request
           .topics()
-          .forEach(
-              topic ->
-                  answer
-                      .topics()
-                      .add(
-                          new MetadataResponseTopic()
-                              .setName(PARTITION.topic())
-                              .setTopicId(TOPIC_ID)));
+          .forEach(topic ->
+              answer
+                  .topics()
+                  .add(
+                      new MetadataResponseTopic().setName(PARTITION.topic()).setTopicId(TOPIC_ID)));
       return answer;
     }
   }

@@ -315,17 +315,16 @@ class GroupConsumerSimulationTest {
 
     /** Records are processed, or dropped when their partition is revoked. */
     private void see(Worker worker) {
-      worker.unseen.forEach(
-          (assignment, records) -> {
-            if (!assignment.isReading() && !records.isEmpty()) {
-              assignment.takenBack(records.getFirst().offset());
-              records.clear();
-            }
-            int seen = random.nextInt(4);
-            for (int i = 0; i < seen && !records.isEmpty(); i++) {
-              worker.inHand.add(records.removeFirst());
-            }
-          });
+      worker.unseen.forEach((assignment, records) -> {
+        if (!assignment.isReading() && !records.isEmpty()) {
+          assignment.takenBack(records.getFirst().offset());
+          records.clear();
+        }
+        int seen = random.nextInt(4);
+        for (int i = 0; i < seen && !records.isEmpty(); i++) {
+          worker.inHand.add(records.removeFirst());
+        }
+      });
     }
 
     private static void takeInHand(Worker worker) {
@@ -362,24 +361,22 @@ class GroupConsumerSimulationTest {
       for (Worker worker : workers) {
         assertThat(worker.core.failure()).isNull();
       }
-      group.committed.forEach(
-          (partition, offset) -> {
-            if (offset.equals(checked.put(partition, offset))) {
-              return;
-            }
-            Set<Long> finished = done.getOrDefault(partition, Set.of());
-            for (long before = Math.max(0, offset - 10); before < offset; before++) {
-              assertThat(finished).as("done before %s was committed", partition).contains(before);
-            }
-          });
+      group.committed.forEach((partition, offset) -> {
+        if (offset.equals(checked.put(partition, offset))) {
+          return;
+        }
+        Set<Long> finished = done.getOrDefault(partition, Set.of());
+        for (long before = Math.max(0, offset - 10); before < offset; before++) {
+          assertThat(finished).as("done before %s was committed", partition).contains(before);
+        }
+      });
     }
 
     private boolean isRead() {
       return cluster.partitions.entrySet().stream()
-          .allMatch(
-              partition ->
-                  group.committed.getOrDefault(partition.getKey(), 0L)
-                      == partition.getValue().endOffset());
+          .allMatch(partition ->
+              group.committed.getOrDefault(partition.getKey(), 0L)
+                  == partition.getValue().endOffset());
     }
   }
 }

@@ -113,11 +113,10 @@ class GroupStreamsTest {
           }
         };
 
-    assertThatThrownBy(
-            () ->
-                get(
-                    Source.single(invented)
-                        .runWith(Committer.sink(CommitterSettings.create()), cluster.system())))
+    assertThatThrownBy(() ->
+            get(
+                Source.single(invented)
+                    .runWith(Committer.sink(CommitterSettings.create()), cluster.system())))
         .cause()
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("an invented offset");
@@ -236,19 +235,18 @@ class GroupStreamsTest {
     String topic = cluster.createTopic(way, 1);
     produce(way, topic, 0, 500);
 
-    assertThatThrownBy(
-            () ->
-                get(
-                    Consumer.committableSource(
-                            cluster
-                                .member(way, "forgets-" + way)
-                                .with(ConsumerKeys.UNCOMMITTED_MAX, 100),
-                            Subscriptions.topics(topic))
-                        .filter(message -> message.record().offset() != 7)
-                        .map(CommittableMessage::committableOffset)
-                        .runWith(
-                            Committer.sink(CommitterSettings.create().withMaxBatch(10)),
-                            cluster.system())))
+    assertThatThrownBy(() ->
+            get(
+                Consumer.committableSource(
+                        cluster
+                            .member(way, "forgets-" + way)
+                            .with(ConsumerKeys.UNCOMMITTED_MAX, 100),
+                        Subscriptions.topics(topic))
+                    .filter(message -> message.record().offset() != 7)
+                    .map(CommittableMessage::committableOffset)
+                    .runWith(
+                        Committer.sink(CommitterSettings.create().withMaxBatch(10)),
+                        cluster.system())))
         .cause()
         .isInstanceOf(UncommittedRecordException.class)
         .hasMessageContaining("offset 7 of " + topic + "-0")
@@ -263,13 +261,12 @@ class GroupStreamsTest {
     produce(way, topic, 0, 10);
     var running =
         Consumer.committableSource(cluster.member(way, group), Subscriptions.topics(topic))
-            .map(
-                message -> {
-                  if (message.record().offset() == 7) {
-                    throw new IllegalStateException("on purpose");
-                  }
-                  return message.committableOffset();
-                })
+            .map(message -> {
+              if (message.record().offset() == 7) {
+                throw new IllegalStateException("on purpose");
+              }
+              return message.committableOffset();
+            })
             .toMat(
                 Committer.sink(CommitterSettings.create().withMaxInterval(Duration.ofMinutes(5))),
                 Keep.both())
@@ -296,11 +293,10 @@ class GroupStreamsTest {
                 cluster.member(way, group).with(ConsumerKeys.UNCOMMITTED_MAX, 400),
                 Subscriptions.topics(topic))
             .filter(message -> message.record().offset() % 10 == 9)
-            .map(
-                message -> {
-                  processed.add(message.record().value());
-                  return message.committableOffset();
-                })
+            .map(message -> {
+              processed.add(message.record().value());
+              return message.committableOffset();
+            })
             .toMat(
                 Committer.sink(
                     CommitterSettings.create()

@@ -27,10 +27,9 @@ class KafkaPropertiesTest {
 
   private static void assertKnown(ConfigDef kafka, BiConsumer<String, String> settings) {
     assertThat(kafka.names())
-        .allSatisfy(
-            name ->
-                assertThat(String.valueOf(catchThrowable(() -> settings.accept(name, "1"))))
-                    .doesNotContain("Unknown setting"));
+        .allSatisfy(name ->
+            assertThat(String.valueOf(catchThrowable(() -> settings.accept(name, "1"))))
+                .doesNotContain("Unknown setting"));
   }
 
   @Test

@@ -96,15 +96,12 @@ class KeyedTopicTest {
     get(topic.lastSequence("large"));
     var outcomes =
         IntStream.range(0, 301)
-            .mapToObj(
-                i ->
-                    i == 150
-                        ? topic.append("large", 0, List.of("x".repeat(300_000)))
-                        : topic.append("race-" + i % 100, 0, List.of("a", "b")))
-            .map(
-                append ->
-                    append.handle(
-                        (stored, failure) -> failure == null ? stored : failure.getCause()))
+            .mapToObj(i ->
+                i == 150
+                    ? topic.append("large", 0, List.of("x".repeat(300_000)))
+                    : topic.append("race-" + i % 100, 0, List.of("a", "b")))
+            .map(append ->
+                append.handle((stored, failure) -> failure == null ? stored : failure.getCause()))
             .toList();
     get(topic.closeAsync());
 

@@ -83,9 +83,8 @@ class NodeAdminTest {
       ConfigEntry changed = get(admin.describeConfig(resource)).get("retention.ms");
       assertThat(changed.value()).isEqualTo("12345");
       assertThat(changed.source()).isEqualTo(ConfigSource.DYNAMIC_TOPIC_CONFIG);
-      assertThatThrownBy(
-              () ->
-                  get(admin.incrementalAlterConfig(resource, List.of(set("retention.ms", "soon")))))
+      assertThatThrownBy(() ->
+              get(admin.incrementalAlterConfig(resource, List.of(set("retention.ms", "soon")))))
           .cause()
           .isInstanceOf(InvalidConfigurationException.class);
     }

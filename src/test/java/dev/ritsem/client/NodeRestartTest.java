@@ -36,13 +36,12 @@ class NodeRestartTest {
     CountDownLatch reached = new CountDownLatch(1);
     var sent =
         Source.range(0, RECORDS - 1)
-            .map(
-                i -> {
-                  if (i == RESTART_AT) {
-                    reached.countDown();
-                  }
-                  return new ProducerRecord<String, String>(topic, "v" + i);
-                })
+            .map(i -> {
+              if (i == RESTART_AT) {
+                reached.countDown();
+              }
+              return new ProducerRecord<String, String>(topic, "v" + i);
+            })
             .throttle(RECORDS / 5, Duration.ofSeconds(1))
             .runWith(
                 Producer.sink(

@@ -274,11 +274,10 @@ class PartitionedStreamsTest {
                   return partition
                       .second()
                       .map(message -> failOnce(message, life))
-                      .map(
-                          message -> {
-                            processed.add(message.record().value());
-                            return message.committableOffset();
-                          })
+                      .map(message -> {
+                        processed.add(message.record().value());
+                        return message.committableOffset();
+                      })
                       .runWith(
                           Committer.sink(CommitterSettings.create().withMaxBatch(5)),
                           cluster.system())
@@ -323,13 +322,12 @@ class PartitionedStreamsTest {
                 partition ->
                     partition
                         .second()
-                        .map(
-                            record -> {
-                              if (record.offset() % 30 == 29) {
-                                throw new IllegalStateException("on purpose");
-                              }
-                              return record;
-                            })
+                        .map(record -> {
+                          if (record.offset() % 30 == 29) {
+                            throw new IllegalStateException("on purpose");
+                          }
+                          return record;
+                        })
                         .runForeach(record -> processed.add(record.value()), cluster.system())
                         .handle((done, failure) -> Done.getInstance()))
             .toMat(Sink.ignore(), DrainingControl::create)
@@ -374,21 +372,19 @@ class PartitionedStreamsTest {
                 })
             .toMat(Sink.ignore(), DrainingControl::create)
             .run(cluster.system());
-    await(
-        () -> {
-          synchronized (lives) {
-            return lives.size() == 1 && lives.get(0).size() == 100;
-          }
-        });
+    await(() -> {
+      synchronized (lives) {
+        return lives.size() == 1 && lives.get(0).size() == 100;
+      }
+    });
 
     get(control.seek(new TopicPartition(topic, 0), StartAt.offset(90)));
 
-    await(
-        () -> {
-          synchronized (lives) {
-            return lives.size() == 2 && lives.get(1).size() == 10;
-          }
-        });
+    await(() -> {
+      synchronized (lives) {
+        return lives.size() == 2 && lives.get(1).size() == 10;
+      }
+    });
     get(control.drainAndShutdown(cluster.system().dispatcher()));
     assertThat(lives.get(1)).containsExactlyElementsOf(valuesOf(0, 90, 10));
   }
@@ -409,9 +405,8 @@ class PartitionedStreamsTest {
                     partition
                         .second()
                         .runWith(Sink.ignore(), cluster.system())
-                        .whenComplete(
-                            (done, failure) ->
-                                heard.complete(failure == null ? "done" : failure.getMessage())),
+                        .whenComplete((done, failure) ->
+                            heard.complete(failure == null ? "done" : failure.getMessage())),
                 cluster.system());
 
     assertThat(get(heard)).contains("Error deserializing VALUE for partition " + topic + "-0");

@@ -137,11 +137,10 @@ class ProducerFlowsTest {
   @EnumSource
   void aRecordThatTheBrokerRejectsEndsTheStreamByDefault(
       Way way, @TestTopic(configs = "cleanup.policy=compact") String topic) {
-    assertThatThrownBy(
-            () ->
-                get(
-                    Source.from(keyed(topic, "a", "", "c"))
-                        .runWith(Producer.sink(producing(way)), system)))
+    assertThatThrownBy(() ->
+            get(
+                Source.from(keyed(topic, "a", "", "c"))
+                    .runWith(Producer.sink(producing(way)), system)))
         .isInstanceOf(ExecutionException.class)
         .hasRootCauseInstanceOf(InvalidRecordException.class);
   }
@@ -287,9 +286,8 @@ class ProducerFlowsTest {
                   .runWith(Sink.seq(), system));
       assertThat(results).hasSameSizeAs(records);
       assertThat(results)
-          .allSatisfy(
-              result ->
-                  assertThat(result.isAcknowledged()).isEqualTo(result.record().key() != null));
+          .allSatisfy(result ->
+              assertThat(result.isAcknowledged()).isEqualTo(result.record().key() != null));
       for (int partition = 0; partition < 2; partition++) {
         assertThat(readPartition(way, new TopicPartition(topic, partition)))
             .isEqualTo(good.get(partition));
@@ -308,13 +306,12 @@ class ProducerFlowsTest {
 
     DrainingControl<Done> copying =
         Consumer.committableSource(consuming(way).withGroupId(group), Subscriptions.topics(from))
-            .map(
-                message ->
-                    ProducerEnvelope.multi(
-                        List.of(
-                            record(to, message.record().value()),
-                            record(to, message.record().value() + "'")),
-                        message.committableOffset()))
+            .map(message ->
+                ProducerEnvelope.multi(
+                    List.of(
+                        record(to, message.record().value()),
+                        record(to, message.record().value() + "'")),
+                    message.committableOffset()))
             .toMat(
                 Producer.committableSink(producing(way), CommitterSettings.create()),
                 DrainingControl::create)
@@ -357,11 +354,9 @@ class ProducerFlowsTest {
                     .<ConsumerMessage.CommittableMessage<
                             Deserialized<byte[]>, Deserialized<Integer>>>
                         create()
-                    .map(
-                        message ->
-                            ProducerEnvelope.<byte[], byte[], CommittableOffset>single(
-                                DeadLetters.of(letters, message.record()),
-                                message.committableOffset()))
+                    .map(message ->
+                        ProducerEnvelope.<byte[], byte[], CommittableOffset>single(
+                            DeadLetters.of(letters, message.record()), message.committableOffset()))
                     .to(Producer.committableSink(raw(way), committing)),
                 message -> !message.record().value().isReadable())
             .alsoToMat(
@@ -456,18 +451,16 @@ class ProducerFlowsTest {
   private void awaitEnd(String topic, long offset) {
     TopicPartition partition = new TopicPartition(topic, 0);
     Map<TopicPartition, OffsetQuery> latest = Map.of(partition, OffsetQuery.latest());
-    Patience.await(
-        () ->
-            Objects.requireNonNull(get(cluster.admin().listOffsets(latest)).get(partition)).offset()
-                >= offset);
+    Patience.await(() ->
+        Objects.requireNonNull(get(cluster.admin().listOffsets(latest)).get(partition)).offset()
+            >= offset);
   }
 
   private void awaitCommitted(String group, TopicPartition partition, long offset) {
-    Patience.await(
-        () -> {
-          var committed = get(cluster.admin().listConsumerGroupOffsets(group)).get(partition);
-          return committed != null && committed.offset() >= offset;
-        });
+    Patience.await(() -> {
+      var committed = get(cluster.admin().listConsumerGroupOffsets(group)).get(partition);
+      return committed != null && committed.offset() >= offset;
+    });
   }
 
   private static String header(ConsumerRecord<?, ?> record, String name) {

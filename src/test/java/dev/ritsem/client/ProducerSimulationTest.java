@@ -145,20 +145,19 @@ class ProducerSimulationTest {
     private void check() {
       Map<String, String> stored = new HashMap<>();
       Map<TopicPartition, List<Integer>> order = new HashMap<>();
-      cluster.partitions.forEach(
-          (name, partition) -> {
-            for (ByteBuffer bytes : partition.batches) {
-              for (LogRecord record : RecordIterator.toList(RecordBatch.at(bytes, 0))) {
-                String value = text(record);
-                assertThat(stored.put(value, name + "@" + record.offset()))
-                    .as("stored once: " + value)
-                    .isNull();
-                order
-                    .computeIfAbsent(name, any -> new ArrayList<>())
-                    .add(Integer.parseInt(value.substring(1, value.indexOf('-'))));
-              }
-            }
-          });
+      cluster.partitions.forEach((name, partition) -> {
+        for (ByteBuffer bytes : partition.batches) {
+          for (LogRecord record : RecordIterator.toList(RecordBatch.at(bytes, 0))) {
+            String value = text(record);
+            assertThat(stored.put(value, name + "@" + record.offset()))
+                .as("stored once: " + value)
+                .isNull();
+            order
+                .computeIfAbsent(name, any -> new ArrayList<>())
+                .add(Integer.parseInt(value.substring(1, value.indexOf('-'))));
+          }
+        }
+      });
       List<String> missing = new ArrayList<>();
       for (Taken record : taken) {
         if (!stored.containsKey(record.value())) {

@@ -107,22 +107,20 @@ class RestartingSourceTest {
                       Consumer.plainSource(
                               cluster.consuming(way).with(ConsumerKeys.DEFAULT_API_TIMEOUT_MS, 50),
                               Subscriptions.topics("missing").startingAt(StartAt.earliest()))
-                          .mapMaterializedValue(
-                              control -> {
-                                control.isShutdown().thenAccept(failed::complete);
-                                return control;
-                              });
+                          .mapMaterializedValue(control -> {
+                            control.isShutdown().thenAccept(failed::complete);
+                            return control;
+                          });
                   return broken;
                 })
             .toMat(Sink.ignore(), Keep.both())
             .run(cluster.system());
     get(failed);
 
-    await(
-        () -> {
-          var unused = running.first().stop();
-          return running.second().toCompletableFuture().isDone();
-        });
+    await(() -> {
+      var unused = running.first().stop();
+      return running.second().toCompletableFuture().isDone();
+    });
     get(running.first().isShutdown());
   }
 }

@@ -166,22 +166,20 @@ final class ScriptedTransactions {
     ProduceResponseData answer = new ProduceResponseData();
     request
         .topicData()
-        .forEach(
-            topic -> {
-              TopicProduceResponse result =
-                  new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
-              topic
-                  .partitionData()
-                  .forEach(
-                      partition ->
-                          result
-                              .partitionResponses()
-                              .add(
-                                  new PartitionProduceResponse()
-                                      .setIndex(partition.index())
-                                      .setErrorCode(error.code())));
-              answer.responses().add(result);
-            });
+        .forEach(topic -> {
+          TopicProduceResponse result =
+              new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
+          topic
+              .partitionData()
+              .forEach(partition ->
+                  result
+                      .partitionResponses()
+                      .add(
+                          new PartitionProduceResponse()
+                              .setIndex(partition.index())
+                              .setErrorCode(error.code())));
+          answer.responses().add(result);
+        });
     return answer;
   }
 
@@ -190,22 +188,20 @@ final class ScriptedTransactions {
     AddPartitionsToTxnResponseData answer = new AddPartitionsToTxnResponseData();
     request
         .v3AndBelowTopics()
-        .forEach(
-            topic -> {
-              AddPartitionsToTxnTopicResult result =
-                  new AddPartitionsToTxnTopicResult().setName(topic.name());
-              topic
-                  .partitions()
-                  .forEach(
-                      partition ->
-                          result
-                              .resultsByPartition()
-                              .add(
-                                  new AddPartitionsToTxnPartitionResult()
-                                      .setPartitionIndex(partition)
-                                      .setPartitionErrorCode(error.code())));
-              answer.resultsByTopicV3AndBelow().add(result);
-            });
+        .forEach(topic -> {
+          AddPartitionsToTxnTopicResult result =
+              new AddPartitionsToTxnTopicResult().setName(topic.name());
+          topic
+              .partitions()
+              .forEach(partition ->
+                  result
+                      .resultsByPartition()
+                      .add(
+                          new AddPartitionsToTxnPartitionResult()
+                              .setPartitionIndex(partition)
+                              .setPartitionErrorCode(error.code())));
+          answer.resultsByTopicV3AndBelow().add(result);
+        });
     return answer;
   }
 
@@ -214,22 +210,20 @@ final class ScriptedTransactions {
     TxnOffsetCommitResponseData answer = new TxnOffsetCommitResponseData();
     request
         .topics()
-        .forEach(
-            topic ->
-                answer
-                    .topics()
-                    .add(
-                        new TxnOffsetCommitResponseTopic()
-                            .setName(topic.name())
-                            .setTopicId(topic.topicId())
-                            .setPartitions(
-                                topic.partitions().stream()
-                                    .map(
-                                        partition ->
-                                            new TxnOffsetCommitResponsePartition()
-                                                .setPartitionIndex(partition.partitionIndex())
-                                                .setErrorCode(error.code()))
-                                    .toList())));
+        .forEach(topic ->
+            answer
+                .topics()
+                .add(
+                    new TxnOffsetCommitResponseTopic()
+                        .setName(topic.name())
+                        .setTopicId(topic.topicId())
+                        .setPartitions(
+                            topic.partitions().stream()
+                                .map(partition ->
+                                    new TxnOffsetCommitResponsePartition()
+                                        .setPartitionIndex(partition.partitionIndex())
+                                        .setErrorCode(error.code()))
+                                .toList())));
     return answer;
   }
 

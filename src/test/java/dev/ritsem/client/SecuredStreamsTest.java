@@ -175,13 +175,12 @@ class SecuredStreamsTest {
 
     // Well below the minute for which brokers may be unavailable.
     assertThat(clients)
-        .allSatisfy(
-            client ->
-                assertThatThrownBy(client)
-                    .cause()
-                    .isInstanceOf(SaslAuthenticationException.class)
-                    .hasMessageContaining(reason)
-                    .hasMessageNotContaining("guess"));
+        .allSatisfy(client ->
+            assertThatThrownBy(client)
+                .cause()
+                .isInstanceOf(SaslAuthenticationException.class)
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("guess"));
   }
 
   @Test
@@ -251,16 +250,15 @@ class SecuredStreamsTest {
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("sasl.jaas.confg")
         .hasMessageNotContaining("hunter2");
-    assertThatThrownBy(
-            () ->
-                get(
-                    Consumer.plainSource(
-                            settings
-                                .withProperty("security.protocol", "SASL_SSL")
-                                .withProperty("sasl.mechanism", "PLAIN")
-                                .withProperty("sasl.jaas.config", "Module password=hunter2"),
-                            Subscriptions.topics("unreached"))
-                        .runWith(Sink.ignore(), system)))
+    assertThatThrownBy(() ->
+            get(
+                Consumer.plainSource(
+                        settings
+                            .withProperty("security.protocol", "SASL_SSL")
+                            .withProperty("sasl.mechanism", "PLAIN")
+                            .withProperty("sasl.jaas.config", "Module password=hunter2"),
+                        Subscriptions.topics("unreached"))
+                    .runWith(Sink.ignore(), system)))
         .hasMessageContaining("security.protocol=SASL_SSL cannot be used")
         .hasMessageNotContaining("hunter2");
     assertThat(new PropertiesConnector("a:1", Map.of("sasl.jaas.config", "hunter2")))
@@ -310,11 +308,10 @@ class SecuredStreamsTest {
   private static AbstractThrowableAssert<?, ?> assertFails(
       String servers, ConnectionSecurity security) {
     ConsumerSettings<String, String> settings = consuming(TcpConnector.secured(servers, security));
-    return assertThatThrownBy(
-            () ->
-                get(
-                    Consumer.plainSource(settings, Subscriptions.topics("unreached"))
-                        .runWith(Sink.ignore(), system)))
+    return assertThatThrownBy(() ->
+            get(
+                Consumer.plainSource(settings, Subscriptions.topics("unreached"))
+                    .runWith(Sink.ignore(), system)))
         .cause()
         .isInstanceOf(AuthenticationException.class);
   }

@@ -222,18 +222,17 @@ class ShareConsumerSimulationTest {
     /** Takes this many records out of the core. */
     List<HeldRecord> takeAll(Member member, int count) {
       List<HeldRecord> taken = new ArrayList<>();
-      until(
-          () -> {
-            AcquiredRecord next = null;
-            do {
-              next = taken.size() < count ? member.core.next(cluster.nowMs()) : null;
-              if (next != null) {
-                taken.add(next.held());
-              }
-            } while (next != null);
-            poll(member);
-            return taken.size() == count;
-          });
+      until(() -> {
+        AcquiredRecord next = null;
+        do {
+          next = taken.size() < count ? member.core.next(cluster.nowMs()) : null;
+          if (next != null) {
+            taken.add(next.held());
+          }
+        } while (next != null);
+        poll(member);
+        return taken.size() == count;
+      });
       return taken;
     }
 

@@ -155,10 +155,9 @@ class ShareStreamsTest {
     Subscription topics = Subscriptions.topics("jobs");
     assertThatThrownBy(() -> dev.ritsem.client.Consumer.shareSource(settings, topics))
         .hasMessageContaining("group.id");
-    assertThatThrownBy(
-            () ->
-                dev.ritsem.client.Consumer.shareSource(
-                    settings.withGroupId("workers"), topics.startingAt(StartAt.earliest())))
+    assertThatThrownBy(() ->
+            dev.ritsem.client.Consumer.shareSource(
+                settings.withGroupId("workers"), topics.startingAt(StartAt.earliest())))
         .hasMessageContaining("share.auto.offset.reset");
     try (ShareBroker broker = new ShareBroker(1)) {
       Control control = run(broker).first();
@@ -218,19 +217,17 @@ class ShareStreamsTest {
         String clientId,
         ApiMessage request,
         Consumer<ApiMessage> reply) {
-      thread.execute(
-          () -> {
-            ApiMessage answer;
-            synchronized (cluster) {
-              answer = cluster.handle(0, api, request);
-            }
-            boolean isEmpty =
-                answer instanceof ShareFetchResponseData fetch
-                    && SimulatedShareGroup.isEmpty(fetch);
-            var unused =
-                thread.schedule(
-                    () -> reply.accept(answer), isEmpty ? EMPTY_WAIT_MS : 0, TimeUnit.MILLISECONDS);
-          });
+      thread.execute(() -> {
+        ApiMessage answer;
+        synchronized (cluster) {
+          answer = cluster.handle(0, api, request);
+        }
+        boolean isEmpty =
+            answer instanceof ShareFetchResponseData fetch && SimulatedShareGroup.isEmpty(fetch);
+        var unused =
+            thread.schedule(
+                () -> reply.accept(answer), isEmpty ? EMPTY_WAIT_MS : 0, TimeUnit.MILLISECONDS);
+      });
     }
 
     int acquired() {

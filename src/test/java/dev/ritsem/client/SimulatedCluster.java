@@ -278,15 +278,14 @@ final class SimulatedCluster {
 
   private MetadataResponseData metadata(MetadataRequestData request) {
     MetadataResponseData answer = new MetadataResponseData().setClusterId("sim").setControllerId(0);
-    brokers.forEach(
-        broker ->
-            answer
-                .brokers()
-                .add(
-                    new MetadataResponseBroker()
-                        .setNodeId(broker.brokerId())
-                        .setHost(broker.host())
-                        .setPort(broker.port())));
+    brokers.forEach(broker ->
+        answer
+            .brokers()
+            .add(
+                new MetadataResponseBroker()
+                    .setNodeId(broker.brokerId())
+                    .setHost(broker.host())
+                    .setPort(broker.port())));
     request.topics().forEach(asked -> answer.topics().add(describe(asked.name())));
     return answer;
   }
@@ -299,22 +298,21 @@ final class SimulatedCluster {
     }
     topic.setTopicId(id);
     boolean stale = random.nextDouble() < injected;
-    partitions.forEach(
-        (partition, state) -> {
-          if (partition.topic().equals(name)) {
-            int epoch = stale ? Math.max(0, state.leaderEpoch - 1) : state.leaderEpoch;
-            int leader = Math.floorMod(state.leader - (state.leaderEpoch - epoch), brokers.size());
-            topic
-                .partitions()
-                .add(
-                    new MetadataResponsePartition()
-                        .setPartitionIndex(partition.partition())
-                        .setLeaderId(leader)
-                        .setLeaderEpoch(epoch)
-                        .setReplicaNodes(List.of(leader))
-                        .setIsrNodes(List.of(leader)));
-          }
-        });
+    partitions.forEach((partition, state) -> {
+      if (partition.topic().equals(name)) {
+        int epoch = stale ? Math.max(0, state.leaderEpoch - 1) : state.leaderEpoch;
+        int leader = Math.floorMod(state.leader - (state.leaderEpoch - epoch), brokers.size());
+        topic
+            .partitions()
+            .add(
+                new MetadataResponsePartition()
+                    .setPartitionIndex(partition.partition())
+                    .setLeaderId(leader)
+                    .setLeaderEpoch(epoch)
+                    .setReplicaNodes(List.of(leader))
+                    .setIsrNodes(List.of(leader)));
+      }
+    });
     return topic;
   }
 
@@ -322,24 +320,21 @@ final class SimulatedCluster {
     ProduceResponseData answer = new ProduceResponseData();
     request
         .topicData()
-        .forEach(
-            topic -> {
-              TopicProduceResponse result =
-                  new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
-              topic
-                  .partitionData()
-                  .forEach(
-                      data ->
-                          result
-                              .partitionResponses()
-                              .add(
-                                  append(
-                                      broker,
-                                      new TopicPartition(
-                                          name(topic.name(), topic.topicId()), data.index()),
-                                      WireRecords.bytesOf(data.records()))));
-              answer.responses().add(result);
-            });
+        .forEach(topic -> {
+          TopicProduceResponse result =
+              new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
+          topic
+              .partitionData()
+              .forEach(data ->
+                  result
+                      .partitionResponses()
+                      .add(
+                          append(
+                              broker,
+                              new TopicPartition(name(topic.name(), topic.topicId()), data.index()),
+                              WireRecords.bytesOf(data.records()))));
+          answer.responses().add(result);
+        });
     return answer;
   }
 
@@ -436,23 +431,20 @@ final class SimulatedCluster {
     ListOffsetsResponseData answer = new ListOffsetsResponseData();
     request
         .topics()
-        .forEach(
-            topic -> {
-              ListOffsetsTopicResponse result =
-                  new ListOffsetsTopicResponse().setName(topic.name());
-              topic
-                  .partitions()
-                  .forEach(
-                      asked ->
-                          result
-                              .partitions()
-                              .add(
-                                  lookUp(
-                                      broker,
-                                      new TopicPartition(topic.name(), asked.partitionIndex()),
-                                      asked.timestamp())));
-              answer.topics().add(result);
-            });
+        .forEach(topic -> {
+          ListOffsetsTopicResponse result = new ListOffsetsTopicResponse().setName(topic.name());
+          topic
+              .partitions()
+              .forEach(asked ->
+                  result
+                      .partitions()
+                      .add(
+                          lookUp(
+                              broker,
+                              new TopicPartition(topic.name(), asked.partitionIndex()),
+                              asked.timestamp())));
+          answer.topics().add(result);
+        });
     return answer;
   }
 

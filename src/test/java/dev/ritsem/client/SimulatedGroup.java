@@ -58,10 +58,9 @@ final class SimulatedGroup {
   /** Whether every member owns its whole target in the newest epoch. */
   boolean isStable() {
     return members.entrySet().stream()
-        .allMatch(
-            member ->
-                member.getValue().epoch == epoch
-                    && member.getValue().owned.equals(target(member.getKey())));
+        .allMatch(member ->
+            member.getValue().epoch == epoch
+                && member.getValue().owned.equals(target(member.getKey())));
   }
 
   private Set<Integer> target(String memberId) {

@@ -240,15 +240,13 @@ final class SimulatedShareGroup {
   private static WireRecords batches(SimulatedPartition partition, List<AcquiredRecords> ranges) {
     List<ByteBuffer> needed =
         partition.batches.stream()
-            .filter(
-                bytes -> {
-                  RecordBatch batch = RecordBatch.at(bytes, 0);
-                  return ranges.stream()
-                      .anyMatch(
-                          range ->
-                              range.firstOffset() >= batch.baseOffset()
-                                  && range.firstOffset() <= batch.lastOffset());
-                })
+            .filter(bytes -> {
+              RecordBatch batch = RecordBatch.at(bytes, 0);
+              return ranges.stream()
+                  .anyMatch(range ->
+                      range.firstOffset() >= batch.baseOffset()
+                          && range.firstOffset() <= batch.lastOffset());
+            })
             .toList();
     ByteBuffer all = ByteBuffer.allocate(needed.stream().mapToInt(ByteBuffer::remaining).sum());
     needed.forEach(bytes -> all.put(bytes.duplicate()));

@@ -72,11 +72,10 @@ class StreamsTest {
 
     assertThat(read).hasSize(5_000);
     Map<String, List<Integer>> perKey = new TreeMap<>();
-    read.forEach(
-        record ->
-            perKey
-                .computeIfAbsent(record.key(), any -> new ArrayList<>())
-                .add(Integer.parseInt(record.value().substring(1))));
+    read.forEach(record ->
+        perKey
+            .computeIfAbsent(record.key(), any -> new ArrayList<>())
+            .add(Integer.parseInt(record.value().substring(1))));
     assertThat(perKey).hasSize(17);
     assertThat(perKey.values()).allSatisfy(numbers -> assertThat(numbers).isSorted());
   }
@@ -101,11 +100,9 @@ class StreamsTest {
             .runForeach(
                 record -> placed.put(record.partition() + "@" + record.offset(), record.value()),
                 cluster.system()));
-    results.forEach(
-        result ->
-            assertThat(placed)
-                .containsEntry(
-                    result.partition() + "@" + result.offset(), result.record().value()));
+    results.forEach(result ->
+        assertThat(placed)
+            .containsEntry(result.partition() + "@" + result.offset(), result.record().value()));
   }
 
   @ParameterizedTest
@@ -195,11 +192,10 @@ class StreamsTest {
         ConsumerSettings.create(new StringDeserializer(), new IntegerDeserializer())
             .withConnector(cluster.connector(way));
 
-    assertThatThrownBy(
-            () ->
-                get(
-                    Consumer.plainSource(settings, Subscriptions.assignmentWithOffset(first, 0))
-                        .runWith(Sink.ignore(), cluster.system())))
+    assertThatThrownBy(() ->
+            get(
+                Consumer.plainSource(settings, Subscriptions.assignmentWithOffset(first, 0))
+                    .runWith(Sink.ignore(), cluster.system())))
         .isInstanceOf(ExecutionException.class)
         .cause()
         .isInstanceOf(RecordDeserializationException.class)
@@ -212,11 +208,10 @@ class StreamsTest {
     String topic = cluster.createTopic(way, 3);
     String large = "x".repeat(2_000_000);
 
-    assertThatThrownBy(
-            () ->
-                get(
-                    Source.single(new ProducerRecord<String, String>(topic, large))
-                        .runWith(Producer.sink(cluster.producing(way)), cluster.system())))
+    assertThatThrownBy(() ->
+            get(
+                Source.single(new ProducerRecord<String, String>(topic, large))
+                    .runWith(Producer.sink(cluster.producing(way)), cluster.system())))
         .cause()
         .isInstanceOf(RecordTooLargeException.class);
   }
@@ -224,14 +219,12 @@ class StreamsTest {
   @ParameterizedTest
   @EnumSource(Way.class)
   void aTopicThatDoesNotExistFailsTheSinkInTime(Way way) {
-    assertThatThrownBy(
-            () ->
-                get(
-                    Source.single(new ProducerRecord<String, String>("missing", "v"))
-                        .runWith(
-                            Producer.sink(
-                                cluster.producing(way).with(ProducerKeys.MAX_BLOCK_MS, 200L)),
-                            cluster.system())))
+    assertThatThrownBy(() ->
+            get(
+                Source.single(new ProducerRecord<String, String>("missing", "v"))
+                    .runWith(
+                        Producer.sink(cluster.producing(way).with(ProducerKeys.MAX_BLOCK_MS, 200L)),
+                        cluster.system())))
         .cause()
         .isInstanceOf(TimeoutException.class)
         .hasMessageContaining("missing");

@@ -121,13 +121,9 @@ final class StreamsTestCluster {
       throws Exception {
     get(
         Source.range(0, partitions * each - 1)
-            .map(
-                i ->
-                    new ProducerRecord<>(
-                        topic,
-                        i % partitions,
-                        "k",
-                        i % partitions + ":" + i / partitions + padding))
+            .map(i ->
+                new ProducerRecord<>(
+                    topic, i % partitions, "k", i % partitions + ":" + i / partitions + padding))
             .runWith(Producer.sink(producing(way)), cluster.system()));
   }
 

@@ -104,11 +104,10 @@ class StreamsWithoutBrokerTest {
 
   @Test
   void aSinkThatCannotUseItsSettingsSaysWhy() {
-    assertThatThrownBy(
-            () ->
-                get(
-                    Source.single(new ProducerRecord<>("t", "k", "v"))
-                        .runWith(Producer.sink(producing(options -> refuse())), system)))
+    assertThatThrownBy(() ->
+            get(
+                Source.single(new ProducerRecord<>("t", "k", "v"))
+                    .runWith(Producer.sink(producing(options -> refuse())), system)))
         .cause()
         .hasMessage("no file with keys");
   }

@@ -105,10 +105,9 @@ class TransactionalStreamsTest {
   /** Waits for so many values, as long as the stream that makes them runs. */
   private static void awaitCommitted(
       Way way, String topic, int count, DrainingControl<Done> running) throws Exception {
-    await(
-        () ->
-            committed(way, topic).size() >= count
-                || running.streamCompletion().toCompletableFuture().isDone());
+    await(() ->
+        committed(way, topic).size() >= count
+            || running.streamCompletion().toCompletableFuture().isDone());
     if (running.streamCompletion().toCompletableFuture().isDone()) {
       get(running.streamCompletion());
       assertThat(committed(way, topic)).as("of a stream that has ended").hasSize(count);
@@ -156,13 +155,12 @@ class TransactionalStreamsTest {
     AtomicInteger seen = new AtomicInteger();
     CompletionStage<Done> failing =
         Transactional.source(cluster.member(way, id), Subscriptions.topics(from))
-            .map(
-                message -> {
-                  if (seen.incrementAndGet() == 177) {
-                    throw new IllegalStateException("this one is bad");
-                  }
-                  return copy(message, to);
-                })
+            .map(message -> {
+              if (seen.incrementAndGet() == 177) {
+                throw new IllegalStateException("this one is bad");
+              }
+              return copy(message, to);
+            })
             .runWith(
                 Transactional.sink(cluster.producing(way), transactions(id)), cluster.system());
     assertThatThrownBy(() -> get(failing)).cause().hasMessage("this one is bad");
@@ -340,13 +338,12 @@ class TransactionalStreamsTest {
               .take(500 - copied)
               // Fewer remain if the last transaction was not visible yet.
               .takeWithin(Duration.ofSeconds(5))
-              .map(
-                  message -> {
-                    if (left.decrementAndGet() < 0) {
-                      throw new IllegalStateException("by chance");
-                    }
-                    return copy(message, to);
-                  })
+              .map(message -> {
+                if (left.decrementAndGet() < 0) {
+                  throw new IllegalStateException("by chance");
+                }
+                return copy(message, to);
+              })
               .runWith(
                   Transactional.sink(cluster.producing(way), transactions(id)), cluster.system());
       failures += get(running.handle((done, failure) -> failure == null ? 0 : 1));
@@ -374,11 +371,10 @@ class TransactionalStreamsTest {
                 message ->
                     message.record().offset() < 20
                         ? CompletableFuture.completedFuture(copy(message, to))
-                        : stuck.thenApply(
-                            done -> {
-                              partitionsOfLate.add(message.record().partition());
-                              return copy(message, to);
-                            }))
+                        : stuck.thenApply(done -> {
+                          partitionsOfLate.add(message.record().partition());
+                          return copy(message, to);
+                        }))
             .toMat(
                 Transactional.sink(cluster.producing(way), transactions(group + "-1")),
                 DrainingControl::create)

@@ -126,12 +126,11 @@ class ClientMetricsGuideTest {
             .withMaxInterval(Duration.ofSeconds(50));
     var done =
         Transactional.source(consumer, Subscriptions.topics(topic))
-            .map(
-                message -> {
-                  String value = "x".repeat(message.record().offset() == 9 ? 2_000_000 : 1);
-                  return ProducerEnvelope.single(
-                      new ProducerRecord<>(output, "key", value), message.committableOffset());
-                })
+            .map(message -> {
+              String value = "x".repeat(message.record().offset() == 9 ? 2_000_000 : 1);
+              return ProducerEnvelope.single(
+                  new ProducerRecord<>(output, "key", value), message.committableOffset());
+            })
             .runWith(Transactional.sink(producer, transactions), system);
 
     assertThat(done).failsWithin(Duration.ofSeconds(60));

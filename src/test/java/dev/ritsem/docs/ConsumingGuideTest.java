@@ -242,11 +242,10 @@ class ConsumingGuideTest {
             .withBootstrapServers(servers);
     DrainingControl<Done> control =
         Consumer.committableSource(consumerSettings, Subscriptions.topics(from))
-            .map(
-                message ->
-                    ProducerEnvelope.single(
-                        new ProducerRecord<String, String>(to, message.record().value() + "!"),
-                        message.committableOffset()))
+            .map(message ->
+                ProducerEnvelope.single(
+                    new ProducerRecord<String, String>(to, message.record().value() + "!"),
+                    message.committableOffset()))
             .toMat(
                 Producer.committableSink(producerSettings, CommitterSettings.create()),
                 DrainingControl::create)
@@ -276,11 +275,10 @@ class ConsumingGuideTest {
             .withBootstrapServers(servers);
     DrainingControl<Done> control =
         Transactional.source(consumerSettings, Subscriptions.topics(from))
-            .map(
-                message ->
-                    ProducerEnvelope.single(
-                        new ProducerRecord<String, String>(to, "paid " + message.record().value()),
-                        message.committableOffset()))
+            .map(message ->
+                ProducerEnvelope.single(
+                    new ProducerRecord<String, String>(to, "paid " + message.record().value()),
+                    message.committableOffset()))
             .toMat(Transactional.sink(producerSettings, "invoicing-1"), DrainingControl::create)
             .run(system);
 
@@ -311,20 +309,18 @@ class ConsumingGuideTest {
 
     Sink<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>, ?> deadLetterSink =
         Flow.<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>>create()
-            .map(
-                message ->
-                    ProducerEnvelope.<byte[], byte[], CommittableOffset>single(
-                        DeadLetters.of(letters, message.record()), message.committableOffset()))
+            .map(message ->
+                ProducerEnvelope.<byte[], byte[], CommittableOffset>single(
+                    DeadLetters.of(letters, message.record()), message.committableOffset()))
             .to(Producer.committableSink(rawSettings, CommitterSettings.create()));
     DrainingControl<Done> control =
         Consumer.committableSource(
                 consumerSettings.withGroupId("careful"), Subscriptions.topics(topic))
             .divertTo(deadLetterSink, message -> !message.record().value().isReadable())
-            .map(
-                message -> {
-                  numbers.add(message.record().value().get());
-                  return message.committableOffset();
-                })
+            .map(message -> {
+              numbers.add(message.record().value().get());
+              return message.committableOffset();
+            })
             .toMat(Committer.sink(CommitterSettings.create()), DrainingControl::create)
             .run(system);
 

@@ -160,18 +160,17 @@ class EventSourcingGuideTest {
         EventSourcedProvider.eventsBySlices(system, RitsemReadJournal.IDENTIFIER, "Cart", 0, 1023);
 
     JdbcHandler<EventEnvelope<String>, OrderSession> handler =
-        JdbcHandler.fromFunction(
-            (session, envelope) -> {
-              if (envelope.persistenceId().startsWith("Cart|projected")) {
-                try (var insert =
-                    session.connection().prepareStatement("INSERT INTO items VALUES (?)")) {
-                  insert.setString(1, envelope.event());
-                  insert.executeUpdate();
-                } catch (SQLException e) {
-                  throw new IllegalStateException(e);
-                }
-              }
-            });
+        JdbcHandler.fromFunction((session, envelope) -> {
+          if (envelope.persistenceId().startsWith("Cart|projected")) {
+            try (var insert =
+                session.connection().prepareStatement("INSERT INTO items VALUES (?)")) {
+              insert.setString(1, envelope.event());
+              insert.executeUpdate();
+            } catch (SQLException e) {
+              throw new IllegalStateException(e);
+            }
+          }
+        });
     List<String> added = new ArrayList<>();
     try (Connection database = DriverManager.getConnection(DATABASE);
         Statement sql = database.createStatement()) {
@@ -272,10 +271,9 @@ class EventSourcingGuideTest {
   }
 
   private JdbcHandler<EventEnvelope<String>, OrderSession> handler() {
-    return JdbcHandler.fromFunction(
-        (session, envelope) -> {
-          projected.add(envelope.event());
-        });
+    return JdbcHandler.fromFunction((session, envelope) -> {
+      projected.add(envelope.event());
+    });
   }
 
   @Test

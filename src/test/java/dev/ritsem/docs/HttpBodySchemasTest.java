@@ -78,10 +78,8 @@ class HttpBodySchemasTest {
   private void assertSameEndpoints(JsonNode ownPort, String prefix) {
     assertThat(ownPort.get("paths").properties())
         .isNotEmpty()
-        .allSatisfy(
-            path ->
-                assertThat(path.getValue())
-                    .isEqualTo(api.get("paths").get(prefix + path.getKey())));
+        .allSatisfy(path ->
+            assertThat(path.getValue()).isEqualTo(api.get("paths").get(prefix + path.getKey())));
   }
 
   private void expectAllEndpoints() {

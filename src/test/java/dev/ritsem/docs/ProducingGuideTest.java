@@ -79,15 +79,14 @@ class ProducingGuideTest {
     ProducerSettings<String, String> producerSettings = settings(servers);
     CompletionStage<List<ProducerResults<String, String, String>>> results =
         Source.from(LINES)
-            .map(
-                line ->
-                    line.startsWith("t")
-                        ? ProducerEnvelope.multi(
-                            List.of(
-                                new ProducerRecord<String, String>(topic, line),
-                                new ProducerRecord<String, String>(audit, "sent " + line)),
-                            line)
-                        : ProducerEnvelope.<String, String, String>passThrough(line))
+            .map(line ->
+                line.startsWith("t")
+                    ? ProducerEnvelope.multi(
+                        List.of(
+                            new ProducerRecord<String, String>(topic, line),
+                            new ProducerRecord<String, String>(audit, "sent " + line)),
+                        line)
+                    : ProducerEnvelope.<String, String, String>passThrough(line))
             .via(Producer.flexiFlow(producerSettings))
             .runWith(Sink.seq(), system);
 
@@ -107,11 +106,10 @@ class ProducingGuideTest {
         producerSettings.withRejectionPolicy(RejectionPolicy.deadLetter(deadLetters));
 
     ProducerSettings<String, String> strictForAudit =
-        producerSettings.withRejectionPolicy(
-            rejection ->
-                rejection.topic().startsWith("audit")
-                    ? new RejectionPolicy.Stop()
-                    : new RejectionPolicy.Skip());
+        producerSettings.withRejectionPolicy(rejection ->
+            rejection.topic().startsWith("audit")
+                ? new RejectionPolicy.Stop()
+                : new RejectionPolicy.Skip());
 
     for (ProducerSettings<String, String> each : List.of(withDeadLetters, strictForAudit)) {
       get(

@@ -73,9 +73,8 @@ class ProjectionGuideTest {
         write(cluster, topic, end - 50, end);
         var running =
             IntStream.range(0, 2)
-                .mapToObj(
-                    partition ->
-                        kit.spawn(projection(kit.system(), settings(cluster), topic, partition)))
+                .mapToObj(partition ->
+                    kit.spawn(projection(kit.system(), settings(cluster), topic, partition)))
                 .toList();
         await().atMost(TIMEOUT).until(() -> rows(sql).containsAll(List.of(end - 2, end - 1)));
         for (var projection : running) {

@@ -100,10 +100,8 @@ class ShardingGuideTest {
 
     assertThat(depositToAll(cluster, topic))
         .hasSameSizeAs(IDS)
-        .allSatisfy(
-            sent ->
-                assertThat(extractor.shardId(sent.record().key()))
-                    .isEqualTo("" + sent.partition()));
+        .allSatisfy(sent ->
+            assertThat(extractor.shardId(sent.record().key())).isEqualTo("" + sent.partition()));
   }
 
   @Test
@@ -175,31 +173,29 @@ class ShardingGuideTest {
   }
 
   private Behavior<Deposit> account(String id) {
-    return Behaviors.receive(
-        (context, deposit) -> {
-          if (dropNext.getAndSet(false)) {
-            return Behaviors.same();
-          }
-          boolean local = deposit.replyTo().path().address().hasLocalScope();
-          deliveries.put(id, new Delivery(context.getSystem().address(), local));
-          deposit.replyTo().tell(Done.getInstance());
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, deposit) -> {
+      if (dropNext.getAndSet(false)) {
+        return Behaviors.same();
+      }
+      boolean local = deposit.replyTo().path().address().hasLocalScope();
+      deliveries.put(id, new Delivery(context.getSystem().address(), local));
+      deposit.replyTo().tell(Done.getInstance());
+      return Behaviors.same();
+    });
   }
 
   private void awaitLocalDeliveryOn(RitsemCluster cluster, String topic, Set<Address> nodes) {
     await()
         .atMost(TIMEOUT.multipliedBy(2))
-        .untilAsserted(
-            () -> {
-              deliveries.clear();
-              depositToAll(cluster, topic);
-              await().atMost(TIMEOUT).until(() -> deliveries.size() == IDS.size());
-              assertThat(deliveries.values())
-                  .allMatch(Delivery::local)
-                  .map(Delivery::entityNode)
-                  .hasSameElementsAs(nodes);
-            });
+        .untilAsserted(() -> {
+          deliveries.clear();
+          depositToAll(cluster, topic);
+          await().atMost(TIMEOUT).until(() -> deliveries.size() == IDS.size());
+          assertThat(deliveries.values())
+              .allMatch(Delivery::local)
+              .map(Delivery::entityNode)
+              .hasSameElementsAs(nodes);
+        });
   }
 
   private static List<ProducerResult<String, String, Done>> depositToAll(

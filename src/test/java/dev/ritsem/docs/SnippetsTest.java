@@ -56,11 +56,10 @@ class SnippetsTest {
 
     assertThat(snippets).as("snippets of %s", guide).isNotEmpty();
     assertThat(snippets)
-        .allSatisfy(
-            snippet ->
-                assertThat(sources)
-                    .as("%s: run by none of %s", snippet, TESTS)
-                    .anyMatch(source -> Collections.indexOfSubList(source, snippet) >= 0));
+        .allSatisfy(snippet ->
+            assertThat(sources)
+                .as("%s: run by none of %s", snippet, TESTS)
+                .anyMatch(source -> Collections.indexOfSubList(source, snippet) >= 0));
   }
 
   @Test

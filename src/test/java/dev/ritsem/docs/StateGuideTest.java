@@ -73,11 +73,10 @@ class StateGuideTest {
     StatefulApplication shop = StatefulApplication.start(settings, app -> totals(app), system);
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              CompletionStage<Optional<Long>> spent = shop.state().get(SPENT, "anna");
-              assertThat(spent).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(Optional.of(250L));
-            });
+        .untilAsserted(() -> {
+          CompletionStage<Optional<Long>> spent = shop.state().get(SPENT, "anna");
+          assertThat(spent).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(Optional.of(250L));
+        });
     shop.shutdown().toCompletableFuture().join();
   }
 
@@ -189,10 +188,9 @@ class StateGuideTest {
     assertThat(StateKeys.ALL)
         .filteredOn(setting -> !ProducerKeys.ALL.contains(setting))
         .isNotEmpty()
-        .allSatisfy(
-            setting ->
-                assertThat(guide)
-                    .contains("| `%s` | %s".formatted(setting.name(), setting.defaultValue())));
+        .allSatisfy(setting ->
+            assertThat(guide)
+                .contains("| `%s` | %s".formatted(setting.name(), setting.defaultValue())));
   }
 
   private static List<Long> results(Consumer<Topology> application, ActorSystem<Void> system) {

@@ -95,11 +95,10 @@ class TracingGuideTest {
   void transactions() {
     DrainingControl<Done> control =
         Transactional.source(consumer.withGroupId("billing"), Subscriptions.topics(input))
-            .map(
-                message ->
-                    ProducerEnvelope.single(
-                        new ProducerRecord<>(output, message.record().key(), "billed"),
-                        message.committableOffset()))
+            .map(message ->
+                ProducerEnvelope.single(
+                    new ProducerRecord<>(output, message.record().key(), "billed"),
+                    message.committableOffset()))
             .toMat(Transactional.sink(producer, "billing-1"), DrainingControl::create)
             .run(system);
 

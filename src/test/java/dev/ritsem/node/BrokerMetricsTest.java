@@ -157,36 +157,33 @@ class BrokerMetricsTest {
 
   @Test
   void jmxHasKafkasBeans() {
-    awaitAsserted(
-        () -> {
-          assertThat(value("kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec", "Count"))
-              .isGreaterThanOrEqualTo(RECORDS);
-          String topic = "kafka.server:type=BrokerTopicMetrics,topic=rides,name=";
-          assertThat(value(topic + "MessagesInPerSec", "Count")).isEqualTo(RECORDS);
-          assertThat(value(topic + "BytesInPerSec", "Count")).isGreaterThan(RECORDS * VALUE_BYTES);
-          assertThat(value(topic + "BytesOutPerSec", "Count")).isGreaterThan(RECORDS * VALUE_BYTES);
-          assertThat(value(topic + "BytesInPerSec", "OneMinuteRate")).isNotNegative();
-          assertThat(value("kafka.log:type=Log,name=LogEndOffset,topic=rides,partition=0", "Value"))
-              .isEqualTo(RECORDS);
-          assertThat(value("kafka.cluster:type=Partition,name=AtMinIsr,topic=rides,partition=0"))
-              .isEqualTo(1);
-          assertThat(value("kafka.controller:type=KafkaController,name=ActiveControllerCount"))
-              .isEqualTo(1);
-          assertThat(
-                  value(
-                      "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=Produce", "Max"))
-              .isPositive();
-          assertThat(
-                  value(
-                      "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=FetchConsumer",
-                      "Count"))
-              .isPositive();
-          assertThat(
-                  value(
-                      "kafka.network:type=RequestMetrics,name=ErrorsPerSec,request=Produce,error=NONE",
-                      "Count"))
-              .isGreaterThanOrEqualTo(RECORDS);
-        });
+    awaitAsserted(() -> {
+      assertThat(value("kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec", "Count"))
+          .isGreaterThanOrEqualTo(RECORDS);
+      String topic = "kafka.server:type=BrokerTopicMetrics,topic=rides,name=";
+      assertThat(value(topic + "MessagesInPerSec", "Count")).isEqualTo(RECORDS);
+      assertThat(value(topic + "BytesInPerSec", "Count")).isGreaterThan(RECORDS * VALUE_BYTES);
+      assertThat(value(topic + "BytesOutPerSec", "Count")).isGreaterThan(RECORDS * VALUE_BYTES);
+      assertThat(value(topic + "BytesInPerSec", "OneMinuteRate")).isNotNegative();
+      assertThat(value("kafka.log:type=Log,name=LogEndOffset,topic=rides,partition=0", "Value"))
+          .isEqualTo(RECORDS);
+      assertThat(value("kafka.cluster:type=Partition,name=AtMinIsr,topic=rides,partition=0"))
+          .isEqualTo(1);
+      assertThat(value("kafka.controller:type=KafkaController,name=ActiveControllerCount"))
+          .isEqualTo(1);
+      assertThat(value("kafka.network:type=RequestMetrics,name=TotalTimeMs,request=Produce", "Max"))
+          .isPositive();
+      assertThat(
+              value(
+                  "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=FetchConsumer",
+                  "Count"))
+          .isPositive();
+      assertThat(
+              value(
+                  "kafka.network:type=RequestMetrics,name=ErrorsPerSec,request=Produce,error=NONE",
+                  "Count"))
+          .isGreaterThanOrEqualTo(RECORDS);
+    });
   }
 
   @Test
@@ -253,32 +250,31 @@ class BrokerMetricsTest {
       consumer.commitSync();
 
       String partition = ",group=workers,topic=rides,partition=0";
-      awaitAsserted(
-          () -> {
-            assertThat(value("ritsem.coordinator.group:type=group-lag" + partition, "lag"))
-                .isEqualTo(RECORDS - 2);
-            assertThat(
-                    value(
-                        "kafka.server:type=ShareGroupMetrics,name=RecordAcknowledgementsPerSec,ackType=Accept",
-                        "Count"))
-                .isEqualTo(2);
-            assertThat(
-                    value(
-                        "kafka.server:type=SharePartitionMetrics,name=InFlightMessageCount"
-                            + partition))
-                .isNotNegative();
-            assertThat(value("kafka.server:type=share-coordinator-metrics", "write-total"))
-                .isPositive();
-            assertThat(value("kafka.server:type=share-coordinator-metrics", "write-latency-max"))
-                .isPositive();
-            assertThat(value("kafka.server:type=ShareSessionCache,name=ShareSessionsCount"))
-                .isEqualTo(1);
-            assertThat(
-                    value(
-                        "kafka.server:type=BrokerTopicMetrics,name=TotalShareFetchRequestsPerSec,topic=rides",
-                        "Count"))
-                .isPositive();
-          });
+      awaitAsserted(() -> {
+        assertThat(value("ritsem.coordinator.group:type=group-lag" + partition, "lag"))
+            .isEqualTo(RECORDS - 2);
+        assertThat(
+                value(
+                    "kafka.server:type=ShareGroupMetrics,name=RecordAcknowledgementsPerSec,ackType=Accept",
+                    "Count"))
+            .isEqualTo(2);
+        assertThat(
+                value(
+                    "kafka.server:type=SharePartitionMetrics,name=InFlightMessageCount"
+                        + partition))
+            .isNotNegative();
+        assertThat(value("kafka.server:type=share-coordinator-metrics", "write-total"))
+            .isPositive();
+        assertThat(value("kafka.server:type=share-coordinator-metrics", "write-latency-max"))
+            .isPositive();
+        assertThat(value("kafka.server:type=ShareSessionCache,name=ShareSessionsCount"))
+            .isEqualTo(1);
+        assertThat(
+                value(
+                    "kafka.server:type=BrokerTopicMetrics,name=TotalShareFetchRequestsPerSec,topic=rides",
+                    "Count"))
+            .isPositive();
+      });
       assertThat(series("/metrics").keySet())
           .contains("kafka_server_sharegroupmetrics_recordacknowledgements_total");
     }
@@ -293,22 +289,20 @@ class BrokerMetricsTest {
       }
     }
     assertThat(asked).hasSizeGreaterThan(30);
-    awaitAsserted(
-        () -> {
-          Set<String> served = new HashSet<>(series("/metrics").keySet());
-          served.addAll(series("/metrics/cluster").keySet());
-          assertThat(served).containsAll(asked);
-        });
+    awaitAsserted(() -> {
+      Set<String> served = new HashSet<>(series("/metrics").keySet());
+      served.addAll(series("/metrics/cluster").keySet());
+      assertThat(served).containsAll(asked);
+    });
   }
 
   /** With 10,000 partitions each series is a megabyte of text. */
   @Test
   void anIdlePartitionHasTenSeries() {
-    awaitAsserted(
-        () ->
-            assertThat(get("/metrics").body().lines())
-                .filteredOn(line -> line.contains("topic=\"idle\""))
-                .hasSize(10 * IDLE_PARTITIONS));
+    awaitAsserted(() ->
+        assertThat(get("/metrics").body().lines())
+            .filteredOn(line -> line.contains("topic=\"idle\""))
+            .hasSize(10 * IDLE_PARTITIONS));
   }
 
   @Test
@@ -360,13 +354,12 @@ class BrokerMetricsTest {
             Map.of("bootstrap.servers", node.bootstrapServers(), "client.id", "measured-1"),
             new ByteArraySerializer(),
             new ByteArraySerializer())) {
-      awaitAsserted(
-          () -> {
-            producer.send(new ProducerRecord<>("pings", new byte[1])).get();
-            assertThat(get("/metrics/clients").body())
-                .contains("# TYPE kafka_producer_record_send_total counter\n")
-                .contains("client_id=\"measured-1\"");
-          });
+      awaitAsserted(() -> {
+        producer.send(new ProducerRecord<>("pings", new byte[1])).get();
+        assertThat(get("/metrics/clients").body())
+            .contains("# TYPE kafka_producer_record_send_total counter\n")
+            .contains("client_id=\"measured-1\"");
+      });
     }
   }
 

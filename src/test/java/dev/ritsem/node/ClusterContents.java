@@ -74,13 +74,12 @@ public final class ClusterContents implements AutoCloseable {
    */
   public static List<String> afterAbort(String servers) {
     List<String> lines = new ArrayList<>();
-    Patience.awaitAsserted(
-        () -> {
-          lines.clear();
-          lines.addAll(of(servers));
-          assertThat(lines)
-              .anyMatch(line -> line.startsWith("transaction pay-open state=CompleteAbort"));
-        });
+    Patience.awaitAsserted(() -> {
+      lines.clear();
+      lines.addAll(of(servers));
+      assertThat(lines)
+          .anyMatch(line -> line.startsWith("transaction pay-open state=CompleteAbort"));
+    });
     return lines;
   }
 
@@ -96,54 +95,46 @@ public final class ClusterContents implements AutoCloseable {
         new TreeMap<>(admin.describeTopics(names).allTopicNames().get());
     topics
         .values()
-        .forEach(
-            topic ->
-                lines.add(
-                    "topic %s id=%s partitions=%d replicas=%d"
-                        .formatted(
-                            topic.name(),
-                            topic.topicId(),
-                            topic.partitions().size(),
-                            topic.partitions().get(0).replicas().size())));
+        .forEach(topic ->
+            lines.add(
+                "topic %s id=%s partitions=%d replicas=%d"
+                    .formatted(
+                        topic.name(),
+                        topic.topicId(),
+                        topic.partitions().size(),
+                        topic.partitions().get(0).replicas().size())));
     addSorted(configs(names));
     addSorted(
         admin.describeAcls(AclBindingFilter.ANY).values().get().stream()
-            .map(
-                acl ->
-                    "acl %s %s %s %s %s %s %s"
-                        .formatted(
-                            acl.pattern().resourceType(),
-                            acl.pattern().patternType(),
-                            acl.pattern().name(),
-                            acl.entry().principal(),
-                            acl.entry().host(),
-                            acl.entry().operation(),
-                            acl.entry().permissionType()))
+            .map(acl ->
+                "acl %s %s %s %s %s %s %s"
+                    .formatted(
+                        acl.pattern().resourceType(),
+                        acl.pattern().patternType(),
+                        acl.pattern().name(),
+                        acl.entry().principal(),
+                        acl.entry().host(),
+                        acl.entry().operation(),
+                        acl.entry().permissionType()))
             .toList());
     List<String> users = new ArrayList<>();
     admin
         .describeUserScramCredentials()
         .all()
         .get()
-        .forEach(
-            (user, credentials) ->
-                credentials
-                    .credentialInfos()
-                    .forEach(
-                        one ->
-                            users.add(
-                                "user %s %s %d"
-                                    .formatted(user, one.mechanism(), one.iterations()))));
+        .forEach((user, credentials) ->
+            credentials
+                .credentialInfos()
+                .forEach(one ->
+                    users.add("user %s %s %d".formatted(user, one.mechanism(), one.iterations()))));
     addSorted(users);
     List<String> quotas = new ArrayList<>();
     admin
         .describeClientQuotas(ClientQuotaFilter.all())
         .entities()
         .get()
-        .forEach(
-            (entity, values) ->
-                quotas.add(
-                    "quota " + new TreeMap<>(entity.entries()) + " " + new TreeMap<>(values)));
+        .forEach((entity, values) ->
+            quotas.add("quota " + new TreeMap<>(entity.entries()) + " " + new TreeMap<>(values)));
     addSorted(quotas);
     addSorted(groups());
     addSorted(transactions());
@@ -174,19 +165,17 @@ public final class ClusterContents implements AutoCloseable {
         .describeConfigs(resources)
         .all()
         .get()
-        .forEach(
-            (resource, config) ->
-                config.entries().stream()
-                    .filter(entry -> isOwn(resource, entry.source()))
-                    .forEach(
-                        entry ->
-                            configs.add(
-                                "config %s %s %s=%s"
-                                    .formatted(
-                                        resource.type(),
-                                        resource.isDefault() ? "<default>" : resource.name(),
-                                        entry.name(),
-                                        plain(entry.value())))));
+        .forEach((resource, config) ->
+            config.entries().stream()
+                .filter(entry -> isOwn(resource, entry.source()))
+                .forEach(entry ->
+                    configs.add(
+                        "config %s %s %s=%s"
+                            .formatted(
+                                resource.type(),
+                                resource.isDefault() ? "<default>" : resource.name(),
+                                entry.name(),
+                                plain(entry.value())))));
     return configs;
   }
 
@@ -235,27 +224,24 @@ public final class ClusterContents implements AutoCloseable {
             .listShareGroupOffsets(Map.of(id, new ListShareGroupOffsetsSpec()))
             .partitionsToOffsetInfo(id)
             .get()
-            .forEach(
-                (partition, offset) ->
-                    groups.add(
-                        "group %s Share %s start=%d"
-                            .formatted(id, partition, offset.startOffset())));
+            .forEach((partition, offset) ->
+                groups.add(
+                    "group %s Share %s start=%d".formatted(id, partition, offset.startOffset())));
       } else {
         admin
             .listConsumerGroupOffsets(id)
             .partitionsToOffsetAndMetadata()
             .get()
-            .forEach(
-                (partition, offset) ->
-                    groups.add(
-                        "group %s %s %s offset=%d leaderEpoch=%d metadata=%s"
-                            .formatted(
-                                id,
-                                type,
-                                partition,
-                                offset.offset(),
-                                offset.leaderEpoch().orElse(-1),
-                                offset.metadata())));
+            .forEach((partition, offset) ->
+                groups.add(
+                    "group %s %s %s offset=%d leaderEpoch=%d metadata=%s"
+                        .formatted(
+                            id,
+                            type,
+                            partition,
+                            offset.offset(),
+                            offset.leaderEpoch().orElse(-1),
+                            offset.metadata())));
       }
     }
     return groups;
@@ -271,17 +257,16 @@ public final class ClusterContents implements AutoCloseable {
         .describeTransactions(ids)
         .all()
         .get()
-        .forEach(
-            (id, one) ->
-                transactions.add(
-                    "transaction %s state=%s producerId=%d epoch=%d partitions=%s"
-                        .formatted(
-                            id,
-                            one.state(),
-                            one.producerId(),
-                            one.producerEpoch(),
-                            new TreeSet<>(
-                                one.topicPartitions().stream().map(Object::toString).toList()))));
+        .forEach((id, one) ->
+            transactions.add(
+                "transaction %s state=%s producerId=%d epoch=%d partitions=%s"
+                    .formatted(
+                        id,
+                        one.state(),
+                        one.producerId(),
+                        one.producerEpoch(),
+                        new TreeSet<>(
+                            one.topicPartitions().stream().map(Object::toString).toList()))));
     return transactions;
   }
 

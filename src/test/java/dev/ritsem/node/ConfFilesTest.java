@@ -47,9 +47,8 @@ class ConfFilesTest {
         catalogue.settings().stream().filter(setting -> setting.defaultValue() != null).toList();
     assertThat(withDefault)
         .isNotEmpty()
-        .allSatisfy(
-            setting ->
-                assertThat(loaded.settings().get(setting)).isEqualTo(setting.defaultValue()));
+        .allSatisfy(setting ->
+            assertThat(loaded.settings().get(setting)).isEqualTo(setting.defaultValue()));
     assertThat(DEFAULT_LINE.matcher(text).results().count()).isEqualTo(withDefault.size());
   }
 
@@ -65,10 +64,9 @@ class ConfFilesTest {
     try (Stream<Path> files = Files.list(CONF)) {
       assertThat(files.filter(Files::isRegularFile).toList())
           .isNotEmpty()
-          .allSatisfy(
-              file ->
-                  assertThatCode(() -> new SettingsLoader(catalogue).file(file).load())
-                      .doesNotThrowAnyException());
+          .allSatisfy(file ->
+              assertThatCode(() -> new SettingsLoader(catalogue).file(file).load())
+                  .doesNotThrowAnyException());
     }
   }
 

@@ -156,10 +156,8 @@ class ConsumerGroupsTest {
           () -> admin.deleteConsumerGroups(List.of(group)).all().get(),
           GroupNotEmptyException.class);
     }
-    await(
-        () ->
-            listed(new ListGroupsOptions().inGroupStates(Set.of(GroupState.EMPTY)))
-                .contains(group));
+    await(() ->
+        listed(new ListGroupsOptions().inGroupStates(Set.of(GroupState.EMPTY))).contains(group));
 
     TopicPartition first = new TopicPartition(topic, 0);
     admin
@@ -268,27 +266,24 @@ class ConsumerGroupsTest {
       awaitAsserted(() -> assertThat(attribute(lag, "lag")).isEqualTo((double) (end - 1)));
       ObjectName groups =
           new ObjectName("kafka.coordinator.group:type=GroupMetadataManager,name=NumGroups");
-      awaitAsserted(
-          () ->
-              assertThat(attribute(groups, "Value"))
-                  .isInstanceOfSatisfying(Long.class, count -> assertThat(count).isPositive()));
-      awaitAsserted(
-          () ->
-              assertThat(
-                      registry
-                          .get("kafka.server.group-coordinator-metrics.offset-commit-count")
-                          .functionCounter()
-                          .count())
-                  .isPositive());
-      awaitAsserted(
-          () ->
-              assertThat(
-                      registry
-                          .get("ritsem.coordinator.group.group-lag.lag")
-                          .tag("group", "measured")
-                          .gauge()
-                          .value())
-                  .isEqualTo((double) (end - 1)));
+      awaitAsserted(() ->
+          assertThat(attribute(groups, "Value"))
+              .isInstanceOfSatisfying(Long.class, count -> assertThat(count).isPositive()));
+      awaitAsserted(() ->
+          assertThat(
+                  registry
+                      .get("kafka.server.group-coordinator-metrics.offset-commit-count")
+                      .functionCounter()
+                      .count())
+              .isPositive());
+      awaitAsserted(() ->
+          assertThat(
+                  registry
+                      .get("ritsem.coordinator.group.group-lag.lag")
+                      .tag("group", "measured")
+                      .gauge()
+                      .value())
+              .isEqualTo((double) (end - 1)));
     } finally {
       shown.close();
     }

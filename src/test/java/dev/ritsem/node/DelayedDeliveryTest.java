@@ -141,12 +141,10 @@ class DelayedDeliveryTest {
             "no key", new ProducerRecord<>(topic, "v"));
     try (KafkaProducer<String, String> producer = zstdProducer(cluster)) {
       assertThat(records)
-          .allSatisfy(
-              (name, record) ->
-                  assertThatThrownBy(() -> producer.send(record).get(), "%s", name)
-                      .cause()
-                      .isInstanceOfAny(
-                          InvalidRecordException.class, RecordTooLargeException.class));
+          .allSatisfy((name, record) ->
+              assertThatThrownBy(() -> producer.send(record).get(), "%s", name)
+                  .cause()
+                  .isInstanceOfAny(InvalidRecordException.class, RecordTooLargeException.class));
     }
   }
 

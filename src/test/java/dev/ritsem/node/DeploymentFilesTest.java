@@ -35,11 +35,10 @@ class DeploymentFilesTest {
       service
           .path("environment")
           .fields()
-          .forEachRemaining(
-              variable ->
-                  settings.put(
-                      key(variable.getKey().substring("KAFKA_".length())),
-                      variable.getValue().asText()));
+          .forEachRemaining(variable ->
+              settings.put(
+                  key(variable.getKey().substring("KAFKA_".length())),
+                  variable.getValue().asText()));
       id++;
       checkVoter(new SettingsLoader(NodeSettings.catalogue()), settings, id);
     }

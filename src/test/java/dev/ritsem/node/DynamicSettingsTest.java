@@ -50,11 +50,10 @@ class DynamicSettingsTest {
       producer.send(record).get();
 
       alter(admin, "message.max.bytes", "5000");
-      awaitAsserted(
-          () ->
-              assertThatThrownBy(() -> producer.send(record).get())
-                  .isInstanceOf(ExecutionException.class)
-                  .hasCauseInstanceOf(RecordTooLargeException.class));
+      awaitAsserted(() ->
+          assertThatThrownBy(() -> producer.send(record).get())
+              .isInstanceOf(ExecutionException.class)
+              .hasCauseInstanceOf(RecordTooLargeException.class));
 
       alter(admin, "message.max.bytes", null);
       awaitAsserted(() -> producer.send(record).get());

@@ -131,11 +131,10 @@ class EarlierDataTest {
                 .partitionResult(new TopicPartition(TOPIC, 0))
                 .get()
                 .activeProducers())
-        .allSatisfy(
-            producer ->
-                assertThat(producer.producerId())
-                    .satisfiesAnyOf(
-                        id -> assertThat(id).isZero(), id -> assertThat(id).isGreaterThan(999)));
+        .allSatisfy(producer ->
+            assertThat(producer.producerId())
+                .satisfiesAnyOf(
+                    id -> assertThat(id).isZero(), id -> assertThat(id).isGreaterThan(999)));
   }
 
   private List<String> read(int partition) {

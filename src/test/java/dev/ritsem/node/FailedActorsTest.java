@@ -226,10 +226,8 @@ class FailedActorsTest {
                   .createTopics(List.of(new NewTopic(topic, NODES, (short) NODES)))
                   .all()
                   .toCompletionStage()
-                  .handle(
-                      (done, fault) ->
-                          fault == null
-                              || CompletionCause.of(fault) instanceof TopicExistsException)
+                  .handle((done, fault) ->
+                      fault == null || CompletionCause.of(fault) instanceof TopicExistsException)
                   .toCompletableFuture()
                   .get());
     }

@@ -35,13 +35,10 @@ class FullestNodeTest {
 
       // Each try adds a topic, unless the receiver still counts the first one against itself.
       AtomicInteger tries = new AtomicInteger();
-      awaitAsserted(
-          () ->
-              assertThatThrownBy(
-                      () ->
-                          create(admin, "long" + tries.incrementAndGet(), receiver, 1, LONG_CONFIG))
-                  .hasMessageContaining(
-                      "Node %s has no memory for more topics and configs", crowded));
+      awaitAsserted(() ->
+          assertThatThrownBy(
+                  () -> create(admin, "long" + tries.incrementAndGet(), receiver, 1, LONG_CONFIG))
+              .hasMessageContaining("Node %s has no memory for more topics and configs", crowded));
 
       admin.deleteTopics(List.of("many")).all().get();
       awaitAsserted(() -> create(admin, "later", receiver, 1, LONG_CONFIG));

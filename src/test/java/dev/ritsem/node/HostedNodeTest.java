@@ -185,11 +185,9 @@ class HostedNodeTest {
 
   @Test
   void aNodeOfAClusterIsRefused() {
-    assertThatThrownBy(
-            () ->
-                HostedNode.prepare(
-                    values(
-                        Map.of("controller.quorum.voters", "1@127.0.0.1:20001,2@127.0.0.1:20002"))))
+    assertThatThrownBy(() ->
+            HostedNode.prepare(
+                values(Map.of("controller.quorum.voters", "1@127.0.0.1:20001,2@127.0.0.1:20002"))))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("controller.quorum.voters");
   }
@@ -207,11 +205,10 @@ class HostedNodeTest {
             .withFallback(ConfigFactory.load());
     ActorSystem<Greet> made =
         ActorSystem.create(
-            Behaviors.receiveMessage(
-                greet -> {
-                  greet.replyTo().tell("hello");
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage(greet -> {
+              greet.replyTo().tell("hello");
+              return Behaviors.same();
+            }),
             "shop",
             hosted.setup(application));
     system = made;

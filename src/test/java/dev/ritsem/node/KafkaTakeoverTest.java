@@ -122,11 +122,10 @@ class KafkaTakeoverTest {
 
     assertThat(new KafkaTakeover(NioDisk.INSTANCE, NodeSettings.of(settings())).read().findings())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.prevents()).isTrue();
-              assertThat(finding.text()).contains("limit of 16,777,216 bytes", "MirrorMaker 2");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.prevents()).isTrue();
+          assertThat(finding.text()).contains("limit of 16,777,216 bytes", "MirrorMaker 2");
+        });
   }
 
   /** Otherwise the node would begin without the old records, and Kafka could not start again. */
@@ -168,12 +167,11 @@ class KafkaTakeoverTest {
     } else {
       assertThat(taken.findings())
           .singleElement()
-          .satisfies(
-              finding -> {
-                assertThat(finding.prevents()).isTrue();
-                assertThat(finding.subject()).isEqualTo("topic orders");
-                assertThat(finding.text()).contains(refused);
-              });
+          .satisfies(finding -> {
+            assertThat(finding.prevents()).isTrue();
+            assertThat(finding.subject()).isEqualTo("topic orders");
+            assertThat(finding.text()).contains(refused);
+          });
     }
   }
 

@@ -99,15 +99,14 @@ class ManagementToolsTest {
     classic.subscribe(topics);
     modern.subscribe(topics);
     share.subscribe(topics);
-    awaitAsserted(
-        () -> {
-          classic.poll(Duration.ofMillis(10));
-          modern.poll(Duration.ofMillis(10));
-          share.poll(Duration.ofMillis(10));
-          assertThat(classic.assignment()).hasSize(2);
-          assertThat(modern.assignment()).hasSize(2);
-          assertThat(admin.listGroups().all().get()).hasSize(3);
-        });
+    awaitAsserted(() -> {
+      classic.poll(Duration.ofMillis(10));
+      modern.poll(Duration.ofMillis(10));
+      share.poll(Duration.ofMillis(10));
+      assertThat(classic.assignment()).hasSize(2);
+      assertThat(modern.assignment()).hasSize(2);
+      assertThat(admin.listGroups().all().get()).hasSize(3);
+    });
   }
 
   private static KafkaConsumer<String, String> consumer(String servers, String protocol) {
@@ -153,10 +152,9 @@ class ManagementToolsTest {
     assertThat(admin.describeConfigs(configs).all().get()).hasSameSizeAs(topics);
     List<TopicPartition> partitions =
         described.values().stream()
-            .flatMap(
-                topic ->
-                    topic.partitions().stream()
-                        .map(one -> new TopicPartition(topic.name(), one.partition())))
+            .flatMap(topic ->
+                topic.partitions().stream()
+                    .map(one -> new TopicPartition(topic.name(), one.partition())))
             .toList();
     for (OffsetSpec spec : List.of(OffsetSpec.earliest(), OffsetSpec.latest())) {
       assertThat(
@@ -169,11 +167,10 @@ class ManagementToolsTest {
     }
     assertThat(admin.describeLogDirs(List.of(1)).allDescriptions().get())
         .extractingByKey(1)
-        .satisfies(
-            directories ->
-                assertThat(directories.values())
-                    .singleElement()
-                    .satisfies(one -> assertThat(one.replicaInfos()).hasSameSizeAs(partitions)));
+        .satisfies(directories ->
+            assertThat(directories.values())
+                .singleElement()
+                .satisfies(one -> assertThat(one.replicaInfos()).hasSameSizeAs(partitions)));
     List<String> groups =
         admin.listGroups(ListGroupsOptions.forConsumerGroups()).all().get().stream()
             .map(GroupListing::groupId)

@@ -65,12 +65,11 @@ class MovedReplicasTest {
         sent.add(producer.send(new ProducerRecord<>(topic, 0, Integer.toString(i), value)));
         if (i % (RECORDS / 3) == RECORDS / 6) {
           String other = otherDirectory(admin, replica);
-          await(
-              () -> {
-                // Refused while the replica is opened after the last move.
-                admin.alterReplicaLogDirs(Map.of(replica, other)).all().get();
-                return directoryOf(admin, replica).equals(other);
-              });
+          await(() -> {
+            // Refused while the replica is opened after the last move.
+            admin.alterReplicaLogDirs(Map.of(replica, other)).all().get();
+            return directoryOf(admin, replica).equals(other);
+          });
         }
       }
       producer.flush();
@@ -126,11 +125,10 @@ class MovedReplicasTest {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
       List<String> directories = directories(admin);
       cordon(admin, directories.get(0));
-      awaitAsserted(
-          () ->
-              assertThat(descriptions(admin).values())
-                  .extracting(LogDirDescription::isCordoned)
-                  .containsOnlyOnce(true));
+      awaitAsserted(() ->
+          assertThat(descriptions(admin).values())
+              .extracting(LogDirDescription::isCordoned)
+              .containsOnlyOnce(true));
 
       admin.createTopics(List.of(new NewTopic("cordoned", 4, (short) 1))).all().get();
       for (int partition = 0; partition < 4; partition++) {

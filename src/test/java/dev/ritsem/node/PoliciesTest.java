@@ -167,19 +167,17 @@ class PoliciesTest {
   @Test
   void validationAsksThePoliciesToo(@BootstrapServers String servers) throws Exception {
     try (Admin admin = admin(servers)) {
-      assertThatThrownBy(
-              () ->
-                  admin
-                      .createTopics(
-                          List.of(new NewTopic("other", 1, (short) 1)),
-                          new CreateTopicsOptions().validateOnly(true))
-                      .all()
-                      .get())
+      assertThatThrownBy(() ->
+              admin
+                  .createTopics(
+                      List.of(new NewTopic("other", 1, (short) 1)),
+                      new CreateTopicsOptions().validateOnly(true))
+                  .all()
+                  .get())
           .hasCauseInstanceOf(PolicyViolationException.class);
       admin.createTopics(List.of(new NewTopic("team-valid", 1, (short) 1))).all().get();
-      assertThatThrownBy(
-              () ->
-                  alter(admin, topic("team-valid"), "retention.ms", "60001", /* validate= */ true))
+      assertThatThrownBy(() ->
+              alter(admin, topic("team-valid"), "retention.ms", "60001", /* validate= */ true))
           .hasCauseInstanceOf(PolicyViolationException.class);
     }
   }

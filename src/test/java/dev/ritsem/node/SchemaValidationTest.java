@@ -203,12 +203,11 @@ class SchemaValidationTest {
               () -> inProcess.send(new ProducerRecord<>("jobs", wrong)).toCompletableFuture().get())
           .isInstanceOf(ExecutionException.class)
           .hasRootCauseInstanceOf(InvalidRecordException.class);
-      assertThatThrownBy(
-              () ->
-                  inProcess
-                      .send(new ProducerRecord<>("jobs.delayed", wrong))
-                      .toCompletableFuture()
-                      .get())
+      assertThatThrownBy(() ->
+              inProcess
+                  .send(new ProducerRecord<>("jobs.delayed", wrong))
+                  .toCompletableFuture()
+                  .get())
           .hasRootCauseInstanceOf(InvalidRecordException.class);
     }
     assertThat(read(cluster, "jobs")).isEmpty();

@@ -219,11 +219,10 @@ class ShareGroupsTest {
             new StringDeserializer())) {
       Patience.await(() -> admin.listTopics().names().get().contains("dlq.letters"));
       reader.assign(List.of(new TopicPartition("dlq.letters", 0)));
-      Patience.await(
-          () -> {
-            reader.poll(POLL).forEach(letter -> letters.put(letter.value(), headers(letter)));
-            return letters.size() == 2;
-          });
+      Patience.await(() -> {
+        reader.poll(POLL).forEach(letter -> letters.put(letter.value(), headers(letter)));
+        return letters.size() == 2;
+      });
     }
     assertThat(letters.get("0"))
         .containsOnly(
@@ -281,11 +280,10 @@ class ShareGroupsTest {
             new StringDeserializer(),
             new StringDeserializer())) {
       reader.assign(List.of(new TopicPartition("dlq.bulky", 0)));
-      Patience.await(
-          () -> {
-            reader.poll(POLL).forEach(letters::add);
-            return letters.size() == 3;
-          });
+      Patience.await(() -> {
+        reader.poll(POLL).forEach(letters::add);
+        return letters.size() == 3;
+      });
     }
     assertThat(letters).extracting(ConsumerRecord::value).containsExactly(null, null, "x");
     assertThat(letters)
@@ -398,9 +396,8 @@ class ShareGroupsTest {
       assertThat(group.groupState()).isEqualTo(GroupState.STABLE);
       assertThat(group.members())
           .singleElement()
-          .satisfies(
-              member ->
-                  assertThat(member.assignment().topicPartitions()).containsExactly(partition));
+          .satisfies(member ->
+              assertThat(member.assignment().topicPartitions()).containsExactly(partition));
     }
     assertThat(offset("administered-group", partition).startOffset()).isEqualTo(10);
     assertThat(offset("administered-group", partition).lag()).contains(0L);

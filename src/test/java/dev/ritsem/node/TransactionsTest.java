@@ -104,10 +104,8 @@ class TransactionsTest {
         IntStream.range(0, 30)
             .filter(transaction -> transaction % 3 != 2)
             .boxed()
-            .flatMap(
-                transaction ->
-                    IntStream.range(0, PARTITIONS)
-                        .mapToObj(partition -> transaction + "/" + partition))
+            .flatMap(transaction ->
+                IntStream.range(0, PARTITIONS).mapToObj(partition -> transaction + "/" + partition))
             .toList();
     assertThat(read(topic, "read_committed", expected.size()))
         .containsExactlyInAnyOrderElementsOf(expected);
@@ -133,11 +131,10 @@ class TransactionsTest {
       open.commitTransaction();
 
       List<String> values = new ArrayList<>();
-      await(
-          () -> {
-            reader.poll(POLL).forEach(record -> values.add(record.value()));
-            return values.size() == 2;
-          });
+      await(() -> {
+        reader.poll(POLL).forEach(record -> values.add(record.value()));
+        return values.size() == 2;
+      });
       assertThat(values).containsExactly("first", "second");
     }
   }
@@ -171,11 +168,10 @@ class TransactionsTest {
         KafkaConsumer<String, String> consumer = consumer("read_committed", group)) {
       producer.initTransactions();
       consumer.subscribe(List.of(source));
-      await(
-          () -> {
-            consumer.poll(POLL);
-            return consumer.assignment().size() == PARTITIONS;
-          });
+      await(() -> {
+        consumer.poll(POLL);
+        return consumer.assignment().size() == PARTITIONS;
+      });
       ConsumerGroupMetadata member = consumer.groupMetadata();
 
       producer.beginTransaction();
@@ -192,16 +188,14 @@ class TransactionsTest {
 
       consumer.unsubscribe();
       // A consumer does not wait for the response when it leaves.
-      await(
-          () ->
-              admin.describeConsumerGroups(List.of(group)).all().get().values().stream()
-                  .allMatch(one -> one.groupState() == GroupState.EMPTY));
+      await(() ->
+          admin.describeConsumerGroups(List.of(group)).all().get().values().stream()
+              .allMatch(one -> one.groupState() == GroupState.EMPTY));
 
       producer.beginTransaction();
-      assertThatThrownBy(
-              () ->
-                  producer.sendOffsetsToTransaction(
-                      Map.of(partition, new OffsetAndMetadata(9)), member))
+      assertThatThrownBy(() ->
+              producer.sendOffsetsToTransaction(
+                  Map.of(partition, new OffsetAndMetadata(9)), member))
           .as("a former member cannot commit offsets")
           .isInstanceOf(CommitFailedException.class);
       producer.abortTransaction();
@@ -267,13 +261,12 @@ class TransactionsTest {
                   writing.coordinatorEpoch().orElse(0)))
           .all()
           .get();
-      await(
-          () ->
-              Objects.requireNonNull(
-                      admin.describeProducers(List.of(partition)).all().get().get(partition))
-                  .activeProducers()
-                  .stream()
-                  .allMatch(one -> one.currentTransactionStartOffset().isEmpty()));
+      await(() ->
+          Objects.requireNonNull(
+                  admin.describeProducers(List.of(partition)).all().get().get(partition))
+              .activeProducers()
+              .stream()
+              .allMatch(one -> one.currentTransactionStartOffset().isEmpty()));
     }
     assertThatThrownBy(() -> describe("unheard-of"))
         .isInstanceOf(ExecutionException.class)
@@ -317,11 +310,10 @@ class TransactionsTest {
     try (KafkaConsumer<String, String> consumer = consumer(isolation, null)) {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
-      await(
-          () -> {
-            consumer.poll(POLL).forEach(record -> values.add(record.value()));
-            return values.size() >= atLeast && isAtEnd(consumer, partitions);
-          });
+      await(() -> {
+        consumer.poll(POLL).forEach(record -> values.add(record.value()));
+        return values.size() >= atLeast && isAtEnd(consumer, partitions);
+      });
     }
     return values;
   }

@@ -35,12 +35,11 @@ final class Baton implements AutoCloseable {
   /** A pool whose tasks may use {@link #waits}. They begin when a simulated pool runs them. */
   Executor pool(Machine machine, Executor simulated) {
     return task ->
-        simulated.execute(
-            () -> {
-              Worker worker = idle.isEmpty() ? newWorker() : idle.pop();
-              worker.task = task;
-              passTo(worker, machine);
-            });
+        simulated.execute(() -> {
+          Worker worker = idle.isEmpty() ? newWorker() : idle.pop();
+          worker.task = task;
+          passTo(worker, machine);
+        });
   }
 
   /**

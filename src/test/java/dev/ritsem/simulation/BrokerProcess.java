@@ -93,12 +93,11 @@ final class BrokerProcess {
     this.control = new ControlPlane(this, outdated);
     QuorumNode.start(system)
         .opened()
-        .whenComplete(
-            (opened, failure) -> {
-              if (failure != null) {
-                exit(failure);
-              }
-            });
+        .whenComplete((opened, failure) -> {
+          if (failure != null) {
+            exit(failure);
+          }
+        });
     new ImageArrivals(control.images())
         .reached(1)
         .thenRun(() -> machine.afterMs(0, this::startBroker));
@@ -139,22 +138,19 @@ final class BrokerProcess {
         .thenRun(() -> registered = true)
         .thenCompose(done -> started.replicas().ready())
         .thenCompose(open -> control.session().ready(started::following))
-        .whenComplete(
-            (ready, failure) -> {
-              if (failure != null && !stopping) {
-                exit(failure);
-              }
-            });
+        .whenComplete((ready, failure) -> {
+          if (failure != null && !stopping) {
+            exit(failure);
+          }
+        });
   }
 
   /** Chooses a kind first, so that the many replicas do not crowd out the others. */
   void failAnyActor() {
     Map<String, List<ActorRef>> kinds =
         RunningActors.of(system).stream()
-            .filter(
-                actor ->
-                    RunningActors.isTyped(actor)
-                        && !NOT_FAILED.contains(RunningActors.kindOf(actor)))
+            .filter(actor ->
+                RunningActors.isTyped(actor) && !NOT_FAILED.contains(RunningActors.kindOf(actor)))
             .collect(
                 Collectors.groupingBy(RunningActors::kindOf, TreeMap::new, Collectors.toList()));
     if (!kinds.isEmpty()) {
@@ -265,10 +261,9 @@ final class BrokerProcess {
 
   /** Fails the simulation at the end of the action. */
   void fail(String what) {
-    checkAfterAction(
-        () -> {
-          throw new AssertionError("broker %s %s".formatted(machine.id(), what));
-        });
+    checkAfterAction(() -> {
+      throw new AssertionError("broker %s %s".formatted(machine.id(), what));
+    });
   }
 
   /** Shows the observer what the last action has changed. */

@@ -387,14 +387,13 @@ final class BrokerService {
 
   private void served(TopicIdPartition partition, int leaderEpoch) {
     Machine machine = process.machine();
-    process.checkAfterAction(
-        () ->
-            observer.served(
-                partition,
-                machine.id(),
-                leaderEpoch,
-                machine.scheduler().nowMs(),
-                machine.stoodStillUntilMs(Simulation.LONG_PAUSE_MS)));
+    process.checkAfterAction(() ->
+        observer.served(
+            partition,
+            machine.id(),
+            leaderEpoch,
+            machine.scheduler().nowMs(),
+            machine.stoodStillUntilMs(Simulation.LONG_PAUSE_MS)));
   }
 
   // Coordinators.

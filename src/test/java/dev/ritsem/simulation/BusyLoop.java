@@ -62,11 +62,10 @@ final class BusyLoop implements Executor {
   /** {@code CoordinatorTurns} asks for a turn there only if work has waited during a pause. */
   private static boolean resumesAccount() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .limit(FRAMES_MAX)
-                    .anyMatch(frame -> frame.getMethodName().equals("resumeUnless")));
+        .walk(frames ->
+            frames
+                .limit(FRAMES_MAX)
+                .anyMatch(frame -> frame.getMethodName().equals("resumeUnless")));
   }
 
   private final class TimedTurn implements UnorderedTask {

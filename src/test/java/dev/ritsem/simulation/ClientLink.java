@@ -37,22 +37,21 @@ final class ClientLink {
   }
 
   <T> void ask(BiConsumer<BrokerService, Consumer<T>> request, Consumer<T> answered) {
-    stream.sendThere(
-        () -> {
-          if (!cluster.machine(broker).isAlive() || cluster.machine(broker).life() != life) {
-            stream.closeThere();
-            return;
-          }
-          Pending mine = new Pending();
-          pending.add(mine);
-          Consumer<T> reply =
-              answer -> {
-                mine.response = () -> answered.accept(answer);
-                respond();
-              };
-          cluster.deliver(
-              broker, client, service -> request.accept(service, reply), stream::closeThere);
-        });
+    stream.sendThere(() -> {
+      if (!cluster.machine(broker).isAlive() || cluster.machine(broker).life() != life) {
+        stream.closeThere();
+        return;
+      }
+      Pending mine = new Pending();
+      pending.add(mine);
+      Consumer<T> reply =
+          answer -> {
+            mine.response = () -> answered.accept(answer);
+            respond();
+          };
+      cluster.deliver(
+          broker, client, service -> request.accept(service, reply), stream::closeThere);
+    });
   }
 
   private void respond() {

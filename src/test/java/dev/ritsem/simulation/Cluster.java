@@ -135,11 +135,10 @@ final class Cluster {
   Set<BrokerId> unreachableFrom(BrokerId self) {
     return brokers.stream()
         .filter(other -> !other.equals(self))
-        .filter(
-            other ->
-                !network.isListening(other.value())
-                    || network.isCut(self.value(), other.value())
-                    || network.isCut(other.value(), self.value()))
+        .filter(other ->
+            !network.isListening(other.value())
+                || network.isCut(self.value(), other.value())
+                || network.isCut(other.value(), self.value()))
         .collect(Collectors.toSet());
   }
 
@@ -180,20 +179,19 @@ final class Cluster {
     inProcess(
         id,
         process ->
-            process.stop(
-                () ->
-                    scheduler.afterMs(
-                        0,
-                        () -> {
-                          if (machine(id).isAlive() && machine(id).life() == life) {
-                            boolean hasUsedLogDirectories = process.hasBroker();
-                            end(id, "has stopped");
-                            if (hasUsedLogDirectories) {
-                              observer.stopped(id);
-                            }
-                            stopped.run();
-                          }
-                        })));
+            process.stop(() ->
+                scheduler.afterMs(
+                    0,
+                    () -> {
+                      if (machine(id).isAlive() && machine(id).life() == life) {
+                        boolean hasUsedLogDirectories = process.hasBroker();
+                        end(id, "has stopped");
+                        if (hasUsedLogDirectories) {
+                          observer.stopped(id);
+                        }
+                        stopped.run();
+                      }
+                    })));
   }
 
   BrokerProcess process(BrokerId id) {
@@ -254,17 +252,15 @@ final class Cluster {
           .append(id)
           .append(machine.isPaused() ? " still" : machine.isAlive() ? " up" : " down");
     }
-    processes.forEach(
-        (id, process) ->
-            text.append(", ").append(id).append(": ").append(process.control().describe()));
+    processes.forEach((id, process) ->
+        text.append(", ").append(id).append(": ").append(process.control().describe()));
     BrokersImage.of(observer.image())
         .byId()
         .values()
-        .forEach(
-            broker ->
-                text.append(", broker ")
-                    .append(broker.id())
-                    .append(broker.fenced() ? " fenced" : " active"));
+        .forEach(broker ->
+            text.append(", broker ")
+                .append(broker.id())
+                .append(broker.fenced() ? " fenced" : " active"));
     TopicsImage.of(observer.image())
         .all()
         .forEach(topic -> text.append(", ").append(topic.partitions()));

@@ -234,9 +234,8 @@ final class ClusterObserver {
       leaderships++;
       expire(partition);
       ReplicaSight sight = partition.sight(broker);
-      invariants.forEach(
-          invariant ->
-              invariant.leads(partition.log(), sight, view.leaderEpoch(), log.logEndOffset()));
+      invariants.forEach(invariant ->
+          invariant.leads(partition.log(), sight, view.leaderEpoch(), log.logEndOffset()));
     }
   }
 

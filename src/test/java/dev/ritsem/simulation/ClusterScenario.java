@@ -399,12 +399,11 @@ record ClusterScenario(
   /** Whether no disk or object loses or changes anything, and no election is unclean. */
   boolean sparesDisks() {
     return faults.stream()
-            .noneMatch(
-                fault ->
-                    fault.isDamage()
-                        || fault == Fault.TIER_FAILURE
-                        || fault == Fault.DAMAGED_OBJECT
-                        || (fault == Fault.POWER_LOSS && !flushBeforeAck))
+            .noneMatch(fault ->
+                fault.isDamage()
+                    || fault == Fault.TIER_FAILURE
+                    || fault == Fault.DAMAGED_OBJECT
+                    || (fault == Fault.POWER_LOSS && !flushBeforeAck))
         && !operations.contains(Operator.Operation.ACCEPT_LOSS)
         && !operations.contains(Operator.Operation.ACCEPT_LOST_MARKER);
   }

@@ -73,10 +73,8 @@ final class ControlPlane {
                 images,
                 follower,
                 machine.clock()));
-    images.subscribe(
-        image ->
-            process.checkAfterAction(
-                () -> cluster.observer().metadataApplied(machine.id(), image)));
+    images.subscribe(image ->
+        process.checkAfterAction(() -> cluster.observer().metadataApplied(machine.id(), image)));
     session
         .lost()
         .thenAccept(reason -> process.fail("has lost its session: " + reason.getMessage()));

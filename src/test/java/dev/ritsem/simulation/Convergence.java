@@ -58,10 +58,8 @@ final class Convergence {
             .map(id -> VoterFiles.read(id, cluster.machine(id).disk(), BrokerProcess.METADATA))
             .toList();
     return voters.stream()
-        .filter(
-            voter ->
-                !voters.stream()
-                    .allMatch(other -> voter.isMemberFor(other) && voter.hasLogOf(other)))
+        .filter(voter ->
+            !voters.stream().allMatch(other -> voter.isMemberFor(other) && voter.hasLogOf(other)))
         .findFirst()
         .orElse(null);
   }

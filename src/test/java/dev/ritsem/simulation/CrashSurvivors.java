@@ -112,12 +112,11 @@ final class CrashSurvivors {
     }
     return SegmentScanner.baseOffsetOf(garbage.file()) < scanner.activeBaseOffset(disk)
         || SegmentScanner.batchesIn(bytes.array()).tailMap(position).entrySet().stream()
-            .anyMatch(
-                stored -> {
-                  int end = stored.getKey() + stored.getValue().sizeInBytes();
-                  return end + Long.BYTES <= bytes.limit()
-                      && bytes.getLong(end) == stored.getValue().nextOffset();
-                });
+            .anyMatch(stored -> {
+              int end = stored.getKey() + stored.getValue().sizeInBytes();
+              return end + Long.BYTES <= bytes.limit()
+                  && bytes.getLong(end) == stored.getValue().nextOffset();
+            });
   }
 
   /** Whether the length or the checksum of a damaged batch shows that it ends at a position. */

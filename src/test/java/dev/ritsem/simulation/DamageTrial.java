@@ -24,13 +24,11 @@ record DamageTrial(
         target,
         Stream.concat(before.files().stream(), after.files().stream())
             .distinct()
-            .filter(
-                file ->
-                    !before.exists(file)
-                        || !after.exists(file)
-                        || !Arrays.equals(
-                            SegmentScanner.content(before, file),
-                            SegmentScanner.content(after, file)))
+            .filter(file ->
+                !before.exists(file)
+                    || !after.exists(file)
+                    || !Arrays.equals(
+                        SegmentScanner.content(before, file), SegmentScanner.content(after, file)))
             .toList());
   }
 

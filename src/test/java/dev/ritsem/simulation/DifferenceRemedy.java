@@ -30,9 +30,8 @@ final class DifferenceRemedy {
   /** Whether a replica has copied records that no comparison has confirmed yet. */
   static boolean hasCopies(Cluster cluster, ObservedPartition partition) {
     return voters(cluster.observer().registration(partition)).stream()
-        .anyMatch(
-            broker ->
-                remembersCopies(cluster, partition, broker) || hasMark(cluster, partition, broker));
+        .anyMatch(broker ->
+            remembersCopies(cluster, partition, broker) || hasMark(cluster, partition, broker));
   }
 
   /**
@@ -40,10 +39,8 @@ final class DifferenceRemedy {
    */
   static Stream<BrokerId> withUnreadMark(Cluster cluster, ObservedPartition partition) {
     return voters(cluster.observer().registration(partition)).stream()
-        .filter(
-            broker ->
-                !remembersCopies(cluster, partition, broker)
-                    && hasMark(cluster, partition, broker));
+        .filter(broker ->
+            !remembersCopies(cluster, partition, broker) && hasMark(cluster, partition, broker));
   }
 
   private static boolean hasMark(Cluster cluster, ObservedPartition partition, BrokerId broker) {
@@ -93,10 +90,8 @@ final class DifferenceRemedy {
     List<BrokerId> others = new ArrayList<>(now.replicas());
     if (others.removeAll(intact)
         && others.stream()
-            .allMatch(
-                broker ->
-                    now.isr().contains(broker)
-                        || !partition.files(broker).uncommitted().isEmpty())) {
+            .allMatch(broker ->
+                now.isr().contains(broker) || !partition.files(broker).uncommitted().isEmpty())) {
       others.forEach(cluster::kill);
       for (BrokerId broker : others) {
         SimulatedDisk disk = cluster.machine(broker).disk();

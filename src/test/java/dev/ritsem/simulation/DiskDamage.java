@@ -168,9 +168,8 @@ final class DiskDamage {
         backup == null
             ? List.of()
             : backup.files().stream()
-                .filter(
-                    file ->
-                        !disk.exists(file) && disk.exists(Objects.requireNonNull(file.getParent())))
+                .filter(file ->
+                    !disk.exists(file) && disk.exists(Objects.requireNonNull(file.getParent())))
                 .toList();
     if (backup == null || deleted.isEmpty()) {
       return null;

@@ -159,10 +159,8 @@ final class FaultBudget {
     List<BrokerId> removed = observer.registration(partition).removingReplicas();
     holders(partition).stream()
         .filter(broker -> !(Exclusion.REASSIGNED_COPIES.applies() && removed.contains(broker)))
-        .filter(
-            broker ->
-                !(Exclusion.VERIFIED_OBJECTS.applies()
-                    && partition.hasDeleted(broker, offsets.from())))
+        .filter(broker ->
+            !(Exclusion.VERIFIED_OBJECTS.applies() && partition.hasDeleted(broker, offsets.from())))
         .forEach(broker -> lost.andNot(survivors(partition, broker).offsets()));
     if (!lost.isEmpty()) {
       return false;

@@ -77,11 +77,10 @@ class KeyIndexSimulationTest {
                   "askLeader",
                   lookup ->
                       ((CompletionStage<?>) lookup)
-                          .thenApply(
-                              found ->
-                                  new KeyLookup(
-                                      ((KeyLookup) found).page(),
-                                      new LeaderClaim(replica.id(), 0, List.of())))));
+                          .thenApply(found ->
+                              new KeyLookup(
+                                  ((KeyLookup) found).page(),
+                                  new LeaderClaim(replica.id(), 0, List.of())))));
     }
   }
 

@@ -103,16 +103,15 @@ final class KeyedWriter implements SimulatedProducer {
                 null,
                 KeyedBatches.of(nowMs, records),
                 (result, part) ->
-                    answer.accept(
-                        () -> {
-                          if (result.succeeded()) {
-                            onStored(records, nowMs, result);
-                          } else if (result.error() == ErrorCode.INVALID_RECORD) {
-                            onConflict(records, end, part);
-                          } else {
-                            onError(result.error());
-                          }
-                        })),
+                    answer.accept(() -> {
+                      if (result.succeeded()) {
+                        onStored(records, nowMs, result);
+                      } else if (result.error() == ErrorCode.INVALID_RECORD) {
+                        onConflict(records, end, part);
+                      } else {
+                        onError(result.error());
+                      }
+                    })),
         this::unlessObsolete,
         client::refreshLeader);
   }

@@ -81,13 +81,12 @@ final class LostMarker {
     for (Path segment : partition.scanner(broker).segments(disk)) {
       byte[] bytes = SegmentScanner.content(disk, segment);
       SegmentScanner.batchesIn(bytes)
-          .forEach(
-              (position, batch) -> {
-                if (batch.equals(marker)) {
-                  bytes[position + RecordBatch.HEADER_BYTES] ^= 1;
-                  disk.put(segment, bytes);
-                }
-              });
+          .forEach((position, batch) -> {
+            if (batch.equals(marker)) {
+              bytes[position + RecordBatch.HEADER_BYTES] ^= 1;
+              disk.put(segment, bytes);
+            }
+          });
     }
   }
 

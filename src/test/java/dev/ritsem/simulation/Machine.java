@@ -112,16 +112,15 @@ final class Machine {
    */
   void dieAfter(int changes, Runnable death) {
     int[] left = {changes};
-    disk.beforeChange(
-        () -> {
-          if (left[0]-- == 0 && !dying) {
-            dying = true;
-            scheduler.afterMs(0, death);
-          }
-          if (dying) {
-            throw new UncheckedIOException(new IOException("the process dies"));
-          }
-        });
+    disk.beforeChange(() -> {
+      if (left[0]-- == 0 && !dying) {
+        dying = true;
+        scheduler.afterMs(0, death);
+      }
+      if (dying) {
+        throw new UncheckedIOException(new IOException("the process dies"));
+      }
+    });
   }
 
   /** Withdraws {@link #dieAfter}, unless the process is dying already. */

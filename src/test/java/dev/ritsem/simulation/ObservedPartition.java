@@ -68,9 +68,8 @@ final class ObservedPartition {
             log, List.of(SimulatedTier.directoryOf(log.partition().topicId())), new Forgeries());
     this.log = log;
     this.machines = machines;
-    machines.forEach(
-        (broker, machine) ->
-            scanners.put(broker, new SegmentScanner(log, logDirectories, machine.forgeries())));
+    machines.forEach((broker, machine) ->
+        scanners.put(broker, new SegmentScanner(log, logDirectories, machine.forgeries())));
   }
 
   CommittedLog log() {
@@ -109,16 +108,13 @@ final class ObservedPartition {
     SimulatedDisk disk = disk(broker);
     SimulatedDisk durable = disk.durableCopy();
     return scanner(broker).segmentsWithCommitted(disk).stream()
-        .filter(
-            file ->
-                disk.exists(
-                    Objects.requireNonNull(file.getParent())
-                        .resolveSibling(".kafka_cleanshutdown")))
-        .filter(
-            file ->
-                !durable.exists(file)
-                    || !Arrays.equals(
-                        SegmentScanner.content(disk, file), SegmentScanner.content(durable, file)))
+        .filter(file ->
+            disk.exists(
+                Objects.requireNonNull(file.getParent()).resolveSibling(".kafka_cleanshutdown")))
+        .filter(file ->
+            !durable.exists(file)
+                || !Arrays.equals(
+                    SegmentScanner.content(disk, file), SegmentScanner.content(durable, file)))
         .toList();
   }
 

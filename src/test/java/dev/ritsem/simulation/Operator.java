@@ -369,13 +369,12 @@ final class Operator {
       cluster.trace().fault("%s is to be in %s".formatted(partition, to));
       cluster
           .brokers()
-          .forEach(
-              broker ->
-                  cluster.inBroker(
-                      broker,
-                      process -> {
-                        CompletionStage<ErrorCode> unused = process.replicas().move(partition, to);
-                      }));
+          .forEach(broker ->
+              cluster.inBroker(
+                  broker,
+                  process -> {
+                    CompletionStage<ErrorCode> unused = process.replicas().move(partition, to);
+                  }));
     }
   }
 

@@ -77,12 +77,11 @@ final class PeerTraffic implements PeerLinks {
         .afterMs(
             delayMs,
             () ->
-                inProcess(
-                    () -> {
-                      if (!cancelled[0]) {
-                        task.run();
-                      }
-                    }));
+                inProcess(() -> {
+                  if (!cancelled[0]) {
+                    task.run();
+                  }
+                }));
     return () -> cancelled[0] = true;
   }
 
@@ -131,32 +130,30 @@ final class PeerTraffic implements PeerLinks {
                   () -> brokenThere[0].run());
       SimulatedNetwork.Stream mine = opened[0];
       stream = mine;
-      mine.sendThere(
-          () ->
-              process
-                  .cluster()
-                  .inBroker(
-                      leader,
-                      there ->
-                          there
-                              .broker()
-                              .peers()
-                              .accept(
-                                  self,
-                                  mine,
-                                  new Accepted() {
-                                    @Override
-                                    public void opened(
-                                        Consumer<ByteBuffer> frames, Runnable broken) {
-                                      brokenThere[0] = broken;
-                                      mine.sendBack(() -> inProcess(() -> onOpened(mine, frames)));
-                                    }
+      mine.sendThere(() ->
+          process
+              .cluster()
+              .inBroker(
+                  leader,
+                  there ->
+                      there
+                          .broker()
+                          .peers()
+                          .accept(
+                              self,
+                              mine,
+                              new Accepted() {
+                                @Override
+                                public void opened(Consumer<ByteBuffer> frames, Runnable broken) {
+                                  brokenThere[0] = broken;
+                                  mine.sendBack(() -> inProcess(() -> onOpened(mine, frames)));
+                                }
 
-                                    @Override
-                                    public void frame(ByteBuffer frame) {
-                                      mine.sendBack(() -> inProcess(() -> onFrame(mine, frame)));
-                                    }
-                                  })));
+                                @Override
+                                public void frame(ByteBuffer frame) {
+                                  mine.sendBack(() -> inProcess(() -> onFrame(mine, frame)));
+                                }
+                              })));
     }
 
     private void onOpened(SimulatedNetwork.Stream of, Consumer<ByteBuffer> frames) {
@@ -285,11 +282,10 @@ final class PeerTraffic implements PeerLinks {
             machine.clock());
     other.opened(
         frame ->
-            inProcess(
-                () -> {
-                  session.onFrame(frame);
-                  session.onReadComplete();
-                }),
+            inProcess(() -> {
+              session.onFrame(frame);
+              session.onReadComplete();
+            }),
         () -> inProcess(session::onClosed));
     outbound.session = session;
     serving.put(follower.id(), session);
@@ -351,12 +347,11 @@ final class PeerTraffic implements PeerLinks {
     @Override
     public void close(String reason) {
       stream.closeThere();
-      execute(
-          () -> {
-            if (session != null) {
-              session.onClosed();
-            }
-          });
+      execute(() -> {
+        if (session != null) {
+          session.onClosed();
+        }
+      });
     }
   }
 }

@@ -108,13 +108,12 @@ class PressureSimulationTest {
     /** Only the stack shows whose work is measured, and whether it has waited for its turn. */
     private static List<String> callersInTurns() {
       return StackWalker.getInstance()
-          .walk(
-              frames ->
-                  frames
-                      .skip(2)
-                      .takeWhile(frame -> frame.getClassName().equals(TURNS))
-                      .map(StackWalker.StackFrame::getMethodName)
-                      .toList());
+          .walk(frames ->
+              frames
+                  .skip(2)
+                  .takeWhile(frame -> frame.getClassName().equals(TURNS))
+                  .map(StackWalker.StackFrame::getMethodName)
+                  .toList());
     }
   }
 

@@ -110,11 +110,10 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
 
   @Override
   public void close() {
-    levelsBefore.forEach(
-        (logger, level) -> {
-          logger.detachAppender(this);
-          logger.setAdditive(true);
-          logger.setLevel(level);
-        });
+    levelsBefore.forEach((logger, level) -> {
+      logger.detachAppender(this);
+      logger.setAdditive(true);
+      logger.setLevel(level);
+    });
   }
 }

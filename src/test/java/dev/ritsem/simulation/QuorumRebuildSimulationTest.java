@@ -91,12 +91,11 @@ class QuorumRebuildSimulationTest {
               random.nextBoolean() ? random.nextInt(COMMAND_CHANGES_MAX) : Integer.MAX_VALUE);
       machine
           .disk()
-          .beforeChange(
-              () -> {
-                if (left.decrementAndGet() < 0) {
-                  throw new UncheckedIOException(new IOException("the command is killed"));
-                }
-              });
+          .beforeChange(() -> {
+            if (left.decrementAndGet() < 0) {
+              throw new UncheckedIOException(new IOException("the command is killed"));
+            }
+          });
       try {
         return new QuorumRebuild(machine.disk(), machine.id(), SimulatedBroker.FIRST_DIRECTORY)
             .run(/* execute= */ true, ClusterImage.EMPTY, serializers, cluster.ids())

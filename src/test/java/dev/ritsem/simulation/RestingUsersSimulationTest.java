@@ -149,14 +149,13 @@ class RestingUsersSimulationTest {
       return open.stream()
           .filter(one -> one.sinceMs() < slowUntilMs && isRunning(one.process()))
           .findFirst()
-          .map(
-              one ->
-                  "broker %s has not responded to the %s request that %s sent at %s ms"
-                      .formatted(
-                          one.process().machine().id(),
-                          one.isProduce() ? "produce" : "fetch",
-                          one.connection().account(),
-                          one.sinceMs()))
+          .map(one ->
+              "broker %s has not responded to the %s request that %s sent at %s ms"
+                  .formatted(
+                      one.process().machine().id(),
+                      one.isProduce() ? "produce" : "fetch",
+                      one.connection().account(),
+                      one.sinceMs()))
           .orElse(null);
     }
 

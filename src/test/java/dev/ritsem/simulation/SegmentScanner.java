@@ -112,12 +112,11 @@ final class SegmentScanner {
   /** Leaves out the files of a deleted topic with the same name. */
   List<Path> segmentsWithCommitted(SimulatedDisk disk) {
     return segments(disk).stream()
-        .filter(
-            file -> {
-              Scanned scanned = scan(disk, file);
-              scanned.noteCommitted();
-              return !scanned.intact.isEmpty();
-            })
+        .filter(file -> {
+          Scanned scanned = scan(disk, file);
+          scanned.noteCommitted();
+          return !scanned.intact.isEmpty();
+        })
         .toList();
   }
 
@@ -193,15 +192,14 @@ final class SegmentScanner {
       byte[] bytes = content(disk, file);
       text.append("%n    %s, %d bytes:".formatted(file, bytes.length));
       batchesIn(bytes)
-          .forEach(
-              (position, batch) ->
-                  text.append(
-                      " %d-%d@%d%s"
-                          .formatted(
-                              batch.baseOffset(),
-                              batch.nextOffset() - 1,
-                              position,
-                              forgeries.contains(file, position, batch) ? "(forged)" : "")));
+          .forEach((position, batch) ->
+              text.append(
+                  " %d-%d@%d%s"
+                      .formatted(
+                          batch.baseOffset(),
+                          batch.nextOffset() - 1,
+                          position,
+                          forgeries.contains(file, position, batch) ? "(forged)" : "")));
     }
     return text.toString();
   }
@@ -325,14 +323,13 @@ final class SegmentScanner {
 
     /** Notes the batches that have been committed since the last call. */
     void noteCommitted() {
-      uncommitted.removeIf(
-          batch -> {
-            boolean committed = log.contains(batch);
-            if (committed) {
-              batch.records().forEach(record -> intact.set((int) record.offset()));
-            }
-            return committed || fillsDeletedOffsets(batch);
-          });
+      uncommitted.removeIf(batch -> {
+        boolean committed = log.contains(batch);
+        if (committed) {
+          batch.records().forEach(record -> intact.set((int) record.offset()));
+        }
+        return committed || fillsDeletedOffsets(batch);
+      });
     }
 
     /** A repair writes an empty batch in place of deleted records. */

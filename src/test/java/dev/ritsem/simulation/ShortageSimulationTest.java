@@ -353,9 +353,8 @@ class ShortageSimulationTest {
       cluster.brokers().stream()
           .map(BrokerId::value)
           .filter(other -> other != leader)
-          .forEach(
-              other ->
-                  cluster.network().cut(isInbound ? other : leader, isInbound ? leader : other));
+          .forEach(other ->
+              cluster.network().cut(isInbound ? other : leader, isInbound ? leader : other));
     }
 
     /** Each partition with several replicas must get another leader. */

@@ -72,11 +72,10 @@ final class SimulatedSocket implements FrameConnection.Receiver {
             reason -> {});
     connection.attach(channel, null);
     memory.ofKnown(user, new SharedBudget<String>(Long.MAX_VALUE).claim(user, 0, () -> {}));
-    memory.evictIfUnfair(
-        reason -> {
-          evicted.run();
-          connection.drop(reason);
-        });
+    memory.evictIfUnfair(reason -> {
+      evicted.run();
+      connection.drop(reason);
+    });
     connection.resumeReading();
   }
 

@@ -158,11 +158,10 @@ final class SingletonHost {
         cluster.trace().note("controller %s commits %s".formatted(machine.id(), event));
         report(image.apply(event));
       }
-      process.checkAfterAction(
-          () ->
-              cluster
-                  .observer()
-                  .writerCommitted(machine.id(), machine.life(), after.controllerEpoch()));
+      process.checkAfterAction(() ->
+          cluster
+              .observer()
+              .writerCommitted(machine.id(), machine.life(), after.controllerEpoch()));
       brokers.committed(events, after);
     }
 

@@ -34,17 +34,16 @@ final class SingletonProxy {
   static Behavior<ControllerMessage> create(
       BrokerProcess process, @Nullable ClusterImage outdated) {
     SingletonProxy proxy = new SingletonProxy(process, outdated);
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message instanceof ImageFetchRequest fetch) {
-            proxy.fetch(fetch);
-          } else if (message instanceof Ask<?> ask) {
-            proxy.ask(ask);
-          } else {
-            proxy.tell(message);
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (message instanceof ImageFetchRequest fetch) {
+        proxy.fetch(fetch);
+      } else if (message instanceof Ask<?> ask) {
+        proxy.ask(ask);
+      } else {
+        proxy.tell(message);
+      }
+      return Behaviors.same();
+    });
   }
 
   private void tell(ControllerMessage message) {

@@ -69,11 +69,10 @@ final class SlowTurns implements Executor {
       case "FairExecutor" -> takeTurn(task, callers);
       case "LogWorker" -> slowly(DELAY_MS_MAX, task);
       case "LogCleaner" ->
-          pool.execute(
-              () -> {
-                lookForDirtyTopics();
-                task.run();
-              });
+          pool.execute(() -> {
+            lookForDirtyTopics();
+            task.run();
+          });
       default -> pool.execute(task);
     }
   }
@@ -129,11 +128,10 @@ final class SlowTurns implements Executor {
   private void keepFlushing(Executor turns) {
     if (isSlow.getAsBoolean()) {
       isSubmittingFlush = true;
-      turns.execute(
-          () -> {
-            greedyFlushes++;
-            keepFlushing(turns);
-          });
+      turns.execute(() -> {
+        greedyFlushes++;
+        keepFlushing(turns);
+      });
       isSubmittingFlush = false;
     }
   }
@@ -202,18 +200,15 @@ final class SlowTurns implements Executor {
   /** The nearest first, without the wrapper that a node puts around its pools. */
   private static List<StackFrame> callersInProduct() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .filter(
-                        frame ->
-                            frame.getClassName().startsWith("dev.ritsem.base.")
-                                || frame.getClassName().startsWith("dev.ritsem.broker."))
-                    // A directory's share of the pool only passes tasks on.
-                    .dropWhile(
-                        frame -> Set.of("DirectoryThreads", "Limiter").contains(classOf(frame)))
-                    .limit(8)
-                    .toList());
+        .walk(frames ->
+            frames
+                .filter(frame ->
+                    frame.getClassName().startsWith("dev.ritsem.base.")
+                        || frame.getClassName().startsWith("dev.ritsem.broker."))
+                // A directory's share of the pool only passes tasks on.
+                .dropWhile(frame -> Set.of("DirectoryThreads", "Limiter").contains(classOf(frame)))
+                .limit(8)
+                .toList());
   }
 
   private static String classOf(StackFrame frame) {

@@ -71,10 +71,9 @@ final class SparedFiles {
         && damage.changes(BrokerProcess.JOURNAL)
         && damage.changed().stream().noneMatch(SegmentScanner::isSegment)
         && cluster.observer().partitions().stream()
-            .anyMatch(
-                partition ->
-                    partition.files(damage.victim().id()).uncommitted().stream()
-                        .anyMatch(batch -> batch.baseOffset() < partition.log().endOffset()));
+            .anyMatch(partition ->
+                partition.files(damage.victim().id()).uncommitted().stream()
+                    .anyMatch(batch -> batch.baseOffset() < partition.log().endOffset()));
   }
 
   private static boolean isOfFiles(DamageTrial damage) {

@@ -74,11 +74,10 @@ public final class CollidingRequests {
   private static Stream<List<Method>> arraysBelow(Class<?> message, List<Method> above) {
     return SETTERS.get(message).stream()
         .filter(CollidingRequests::isOfArray)
-        .flatMap(
-            setter -> {
-              List<Method> path = append(above, setter);
-              return Stream.concat(Stream.of(path), arraysBelow(elementOf(setter), path));
-            });
+        .flatMap(setter -> {
+          List<Method> path = append(above, setter);
+          return Stream.concat(Stream.of(path), arraysBelow(elementOf(setter), path));
+        });
   }
 
   private void fill(Object message, List<Method> above, int number)

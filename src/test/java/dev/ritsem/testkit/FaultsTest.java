@@ -192,14 +192,13 @@ class FaultsTest {
       Map<String, LogDirDescription> directories =
           admin.describeLogDirs(List.of(2)).allDescriptions().get().get(2);
       assertThat(directories)
-          .allSatisfy(
-              (path, description) -> {
-                if (path.endsWith("second")) {
-                  assertThat(description.error()).isInstanceOf(KafkaStorageException.class);
-                } else {
-                  assertThat(description.error()).isNull();
-                }
-              });
+          .allSatisfy((path, description) -> {
+            if (path.endsWith("second")) {
+              assertThat(description.error()).isInstanceOf(KafkaStorageException.class);
+            } else {
+              assertThat(description.error()).isNull();
+            }
+          });
 
       cluster.killNode(2);
       cluster.startNode(2);

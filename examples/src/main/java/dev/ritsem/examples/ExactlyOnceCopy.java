@@ -45,9 +45,8 @@ public final class ExactlyOnceCopy {
                 .withGroupId("copy-to-" + copies)
                 .withAutoOffsetReset("earliest"),
             Subscriptions.topics(originals))
-        .map(
-            message ->
-                ProducerEnvelope.single(copyOf(message.record()), message.committableOffset()))
+        .map(message ->
+            ProducerEnvelope.single(copyOf(message.record()), message.committableOffset()))
         .toMat(
             Transactional.sink(
                 ProducerSettings.create(new ByteArraySerializer(), new ByteArraySerializer())

@@ -134,11 +134,10 @@ public final class FileTail {
     return admin
         .listOffsets(Map.of(to, OffsetQuery.latest()))
         .whenComplete((offsets, failure) -> admin.close())
-        .thenCompose(
-            offsets -> {
-              long end = offsets.get(to).offset();
-              return end == 0 ? CompletableFuture.completedFuture(0L) : positionOf(end - 1);
-            });
+        .thenCompose(offsets -> {
+          long end = offsets.get(to).offset();
+          return end == 0 ? CompletableFuture.completedFuture(0L) : positionOf(end - 1);
+        });
   }
 
   private CompletionStage<Long> positionOf(long offset) {

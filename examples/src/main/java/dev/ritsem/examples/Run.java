@@ -120,10 +120,9 @@ public final class Run {
     write(
         cluster,
         IntStream.of(0, 20, 45, 90)
-            .mapToObj(
-                minute ->
-                    new ProducerRecord<>(
-                        "clicks", 0, Duration.ofMinutes(minute).toMillis(), "anna", "a page"))
+            .mapToObj(minute ->
+                new ProducerRecord<>(
+                    "clicks", 0, Duration.ofMinutes(minute).toMillis(), "anna", "a page"))
             .toList());
     ConsumerRecord<String, String> session = read(cluster, "sessions", 1).get(0);
     System.out.println(session.key() + ": " + session.value());

@@ -50,12 +50,11 @@ public final class Callbacks {
 
   /** Logs the failure of a stage that should never fail. */
   public static void logFailure(CompletionStage<?> stage) {
-    stage.whenComplete(
-        (value, failure) -> {
-          if (failure != null) {
-            log(CompletionCause.of(failure));
-          }
-        });
+    stage.whenComplete((value, failure) -> {
+      if (failure != null) {
+        log(CompletionCause.of(failure));
+      }
+    });
   }
 
   private static <T> void call(

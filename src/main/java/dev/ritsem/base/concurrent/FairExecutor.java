@@ -286,12 +286,11 @@ public final class FairExecutor {
   /** Topics count together by the prefixes of their names. */
   private synchronized SortedSet<Place> placesOfBusiest() {
     PrefixTurns<TreeSet<Place>> ofTopics = new PrefixTurns<>();
-    waiting.forEach(
-        (owner, places) -> {
-          if (owner instanceof TopicOwner topic) {
-            places.forEach(place -> ofTopics.add(topic.name(), places));
-          }
-        });
+    waiting.forEach((owner, places) -> {
+      if (owner instanceof TopicOwner topic) {
+        places.forEach(place -> ofTopics.add(topic.name(), places));
+      }
+    });
     return ofTopics.isEmpty()
         ? Collections.max(waiting.values(), Comparator.comparingInt(TreeSet::size))
         : ofTopics.shed();

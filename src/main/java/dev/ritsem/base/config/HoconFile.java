@@ -64,11 +64,10 @@ public final class HoconFile {
     Map<String, Settings.Given> values = new LinkedHashMap<>();
     config
         .entrySet()
-        .forEach(
-            entry -> {
-              String name = String.join(".", ConfigUtil.splitPath(entry.getKey()));
-              values.put(name, given(entry.getValue()));
-            });
+        .forEach(entry -> {
+          String name = String.join(".", ConfigUtil.splitPath(entry.getKey()));
+          values.put(name, given(entry.getValue()));
+        });
     for (String name : declared) {
       if (!values.containsKey(name)
           && values.keySet().stream().anyMatch(longer -> longer.startsWith(name + "."))) {

@@ -195,12 +195,10 @@ public final class KafkaOnlyKeys {
       return Optional.of(SATISFIED);
     }
     return Optional.ofNullable(RULES.get(key))
-        .map(
-            rule ->
-                rule.handling().effect() == Effect.REFUSED
-                        && rule.harmless().test(value.trim(), given)
-                    ? SATISFIED
-                    : rule.handling());
+        .map(rule ->
+            rule.handling().effect() == Effect.REFUSED && rule.harmless().test(value.trim(), given)
+                ? SATISFIED
+                : rule.handling());
   }
 
   private static void ignore(String reason, String names) {

@@ -30,9 +30,8 @@ final class PropertiesFile {
       }
       String source = name + ":" + (first + 1);
       entry(String.join("\n", lines.subList(first, next)), source)
-          .forEach(
-              (key, value) ->
-                  values.put(key.toString(), new Settings.Given(value.toString(), source)));
+          .forEach((key, value) ->
+              values.put(key.toString(), new Settings.Given(value.toString(), source)));
     }
     return values;
   }

@@ -39,17 +39,16 @@ public final class Settings {
     Map<String, Setting<?>> byName = new LinkedHashMap<>();
     declared.forEach(setting -> byName.put(setting.name(), setting));
     Map<String, Entry> entries = new LinkedHashMap<>();
-    given.forEach(
-        (name, value) -> {
-          Setting<?> setting = byName.get(name);
-          if (setting == null) {
-            throw new SettingsException(
-                // Its value may be a secret under a misspelt name.
-                "Unknown setting %s (%s)".formatted(name, value.source()));
-          }
-          entries.put(
-              name, new Entry(setting, setting.read(value.text(), value.source()), value.source()));
-        });
+    given.forEach((name, value) -> {
+      Setting<?> setting = byName.get(name);
+      if (setting == null) {
+        throw new SettingsException(
+            // Its value may be a secret under a misspelt name.
+            "Unknown setting %s (%s)".formatted(name, value.source()));
+      }
+      entries.put(
+          name, new Entry(setting, setting.read(value.text(), value.source()), value.source()));
+    });
     Map<String, String> texts = new LinkedHashMap<>();
     given.forEach((name, value) -> texts.put(name, value.text()));
     return new Settings(entries, texts);
@@ -70,9 +69,8 @@ public final class Settings {
    */
   public Settings overriddenBy(Map<Setting<?>, String> values, String source) {
     Map<String, Entry> entries = new LinkedHashMap<>(given);
-    values.forEach(
-        (setting, text) ->
-            entries.put(setting.name(), new Entry(setting, setting.read(text, source), source)));
+    values.forEach((setting, text) ->
+        entries.put(setting.name(), new Entry(setting, setting.read(text, source), source)));
     Map<String, String> all = new LinkedHashMap<>(texts);
     values.forEach((setting, text) -> all.put(setting.name(), text));
     return new Settings(entries, all);

@@ -111,13 +111,12 @@ public final class SettingsLoader {
     List<String> declared = catalogue.settings().stream().map(Setting::name).toList();
     hocon
         .values(declared)
-        .forEach(
-            (key, value) -> {
-              // An application that embeds a node can configure its clients in the same file.
-              if (!isAkka(key) && !key.startsWith("ritsem.client.")) {
-                add(key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          // An application that embeds a node can configure its clients in the same file.
+          if (!isAkka(key) && !key.startsWith("ritsem.client.")) {
+            add(key, value);
+          }
+        });
     akka = hocon.block(AKKA).withFallback(akka);
     return this;
   }
@@ -152,32 +151,31 @@ public final class SettingsLoader {
     Findings findings = new Findings();
     Map<String, Settings.Given> known = new LinkedHashMap<>();
     Set<Setting<?>> settings = new LinkedHashSet<>(catalogue.settings());
-    given.forEach(
-        (key, value) -> {
-          if (value.source().equals(COMMAND_LINE)
-              && !value.text().isBlank()
-              && SECRET.matcher(key).find()) {
-            findings.warnings.add(
-                ("The value of %s is visible to all users of this machine in the process list:"
-                        + " set it in the settings file instead of on the command line")
-                    .formatted(key));
-          }
-          Optional<Setting<?>> setting = catalogue.find(key);
-          if (setting.isEmpty()) {
-            evaluate(key, value, findings);
-            return;
-          }
-          known.put(key, value);
-          settings.add(setting.get());
-          if (!setting.get().withoutEffect().isEmpty()) {
-            findings.ignored(key, setting.get().withoutEffect());
-          }
-          try {
-            setting.get().read(value.text(), value.source());
-          } catch (SettingsException e) {
-            findings.problems.add(e.getMessage());
-          }
-        });
+    given.forEach((key, value) -> {
+      if (value.source().equals(COMMAND_LINE)
+          && !value.text().isBlank()
+          && SECRET.matcher(key).find()) {
+        findings.warnings.add(
+            ("The value of %s is visible to all users of this machine in the process list:"
+                    + " set it in the settings file instead of on the command line")
+                .formatted(key));
+      }
+      Optional<Setting<?>> setting = catalogue.find(key);
+      if (setting.isEmpty()) {
+        evaluate(key, value, findings);
+        return;
+      }
+      known.put(key, value);
+      settings.add(setting.get());
+      if (!setting.get().withoutEffect().isEmpty()) {
+        findings.ignored(key, setting.get().withoutEffect());
+      }
+      try {
+        setting.get().read(value.text(), value.source());
+      } catch (SettingsException e) {
+        findings.problems.add(e.getMessage());
+      }
+    });
     if (!findings.problems.isEmpty()) {
       throw new SettingsException(String.join(System.lineSeparator(), findings.problems));
     }
@@ -191,13 +189,12 @@ public final class SettingsLoader {
     Map<String, String> texts = new LinkedHashMap<>();
     given.forEach((key, value) -> texts.put(key, value.text()));
     Map<String, String> resolved = references.apply(texts);
-    given.replaceAll(
-        (key, value) -> {
-          String text = resolved.getOrDefault(key, value.text());
-          return text.equals(value.text())
-              ? value
-              : new Settings.Given(text, value.source() + " with " + value.text());
-        });
+    given.replaceAll((key, value) -> {
+      String text = resolved.getOrDefault(key, value.text());
+      return text.equals(value.text())
+          ? value
+          : new Settings.Given(text, value.source() + " with " + value.text());
+    });
   }
 
   /** Notes and warnings about the given keys. */
@@ -218,10 +215,8 @@ public final class SettingsLoader {
           : List.of(
               "Ignored settings: "
                   + ignored.entrySet().stream()
-                      .map(
-                          group ->
-                              "%s (%s)"
-                                  .formatted(String.join(", ", group.getValue()), group.getKey()))
+                      .map(group ->
+                          "%s (%s)".formatted(String.join(", ", group.getValue()), group.getKey()))
                       .collect(Collectors.joining("; ")));
     }
   }

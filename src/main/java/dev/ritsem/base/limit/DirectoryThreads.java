@@ -46,14 +46,13 @@ public final class DirectoryThreads {
   }
 
   private void start(Runnable task, Executor pool) {
-    pool.execute(
-        () -> {
-          try {
-            task.run();
-          } finally {
-            startNext(pool);
-          }
-        });
+    pool.execute(() -> {
+      try {
+        task.run();
+      } finally {
+        startNext(pool);
+      }
+    });
   }
 
   private void startNext(Executor pool) {

@@ -66,15 +66,14 @@ final class FoldedRanges {
     return CHARACTER
         .matcher(text)
         .results()
-        .mapToInt(
-            one -> {
-              if (one.group(4) != null) {
-                return one.group(4).codePointAt(0);
-              }
-              return one.group(3) != null
-                  ? Integer.parseInt(one.group(3), 8)
-                  : Integer.parseInt(one.group(one.group(1) != null ? 1 : 2), 16);
-            })
+        .mapToInt(one -> {
+          if (one.group(4) != null) {
+            return one.group(4).codePointAt(0);
+          }
+          return one.group(3) != null
+              ? Integer.parseInt(one.group(3), 8)
+              : Integer.parseInt(one.group(one.group(1) != null ? 1 : 2), 16);
+        })
         .toArray();
   }
 }

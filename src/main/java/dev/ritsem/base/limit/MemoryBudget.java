@@ -265,12 +265,11 @@ public final class MemoryBudget {
 
     /** Adds the growth to the followers' sums, or takes it out. */
     private void count(int sign) {
-      growth.forEach(
-          (follower, bytes) -> {
-            Map<BrokerId, Long> sums = inSync.contains(follower) ? missedInIsr : missedOutOfIsr;
-            sums.merge(follower, sign * Math.max(0, bytes), Long::sum);
-            sums.remove(follower, 0L);
-          });
+      growth.forEach((follower, bytes) -> {
+        Map<BrokerId, Long> sums = inSync.contains(follower) ? missedInIsr : missedOutOfIsr;
+        sums.merge(follower, sign * Math.max(0, bytes), Long::sum);
+        sums.remove(follower, 0L);
+      });
     }
   }
 

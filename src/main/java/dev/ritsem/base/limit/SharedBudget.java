@@ -144,22 +144,20 @@ public final class SharedBudget<K> {
      */
     public void resize(long wanted) {
       if (wanted != amount) {
-        change(
-            () -> {
-              lost = false;
-              set(owner, wanted);
-            });
+        change(() -> {
+          lost = false;
+          set(owner, wanted);
+        });
       }
     }
 
     /** Belongs to another owner from now on, and its age does not count. */
     public void moveTo(K another) {
-      change(
-          () -> {
-            oldestBeforeLogin.remove(this);
-            isBeforeLogin = false;
-            set(another, amount);
-          });
+      change(() -> {
+        oldestBeforeLogin.remove(this);
+        isBeforeLogin = false;
+        set(another, amount);
+      });
     }
 
     private double timesAge(long held) {
@@ -241,12 +239,11 @@ public final class SharedBudget<K> {
    */
   public Claim claimBeforeLogin(K owner, long amount, Runnable onLost) {
     Claim claim = claim(owner, 0, onLost);
-    change(
-        () -> {
-          claim.isBeforeLogin = true;
-          claim.arrival = ++arrivals;
-          claim.set(owner, amount);
-        });
+    change(() -> {
+      claim.isBeforeLogin = true;
+      claim.arrival = ++arrivals;
+      claim.set(owner, amount);
+    });
     return claim;
   }
 
@@ -260,11 +257,10 @@ public final class SharedBudget<K> {
    */
   public Claim pinLeftover(K owner, long amount) {
     Claim claim = pin(owner, 0);
-    change(
-        () -> {
-          claim.isLeftover = true;
-          claim.set(owner, amount);
-        });
+    change(() -> {
+      claim.isLeftover = true;
+      claim.set(owner, amount);
+    });
     return claim;
   }
 
@@ -311,21 +307,19 @@ public final class SharedBudget<K> {
    */
   private @Nullable Claim tryPin(K owner, long amount, long mustFit, int partOfLittle) {
     Claim claim = pin(owner, 0);
-    change(
-        () -> {
-          Owner known = owners.get(owner);
-          long own = known == null ? 0 : known.pinnedAmount;
-          long quarter = limit / UNPINNED_PART;
-          long counted = pinned - backgroundExcess();
-          boolean fitsOwner = own < limit / 2 && (own <= little() || own + amount <= limit);
-          if (fitsOwner && counted + mustFit < limit - quarter) {
-            claim.set(owner, Math.max(1, amount));
-          } else if (own + amount <= little() / partOfLittle
-              && pinnedInReserve + amount <= reserve()) {
-            claim.ofReserve = amount;
-            claim.set(owner, Math.max(1, amount));
-          }
-        });
+    change(() -> {
+      Owner known = owners.get(owner);
+      long own = known == null ? 0 : known.pinnedAmount;
+      long quarter = limit / UNPINNED_PART;
+      long counted = pinned - backgroundExcess();
+      boolean fitsOwner = own < limit / 2 && (own <= little() || own + amount <= limit);
+      if (fitsOwner && counted + mustFit < limit - quarter) {
+        claim.set(owner, Math.max(1, amount));
+      } else if (own + amount <= little() / partOfLittle && pinnedInReserve + amount <= reserve()) {
+        claim.ofReserve = amount;
+        claim.set(owner, Math.max(1, amount));
+      }
+    });
     return claim.amount == 0 ? null : claim;
   }
 
@@ -420,9 +414,8 @@ public final class SharedBudget<K> {
     K owner =
         Collections.max(
                 candidates,
-                Comparator.comparingDouble(
-                    claim ->
-                        claim.timesAge(Objects.requireNonNull(owners.get(claim.owner)).amount)))
+                Comparator.comparingDouble(claim ->
+                    claim.timesAge(Objects.requireNonNull(owners.get(claim.owner)).amount)))
             .owner;
     return candidates.stream()
         .filter(claim -> claim.owner.equals(owner))

@@ -265,11 +265,10 @@ public final class VoterMajority extends DowningStrategy {
   private boolean isActiveVoter(UniqueAddress address) {
     return majority
         .allMembersInDC()
-        .exists(
-            member ->
-                member.uniqueAddress().equals(address)
-                    && member.hasRole(roles.voter())
-                    && !member.status().equals(MemberStatus.down()));
+        .exists(member ->
+            member.uniqueAddress().equals(address)
+                && member.hasRole(roles.voter())
+                && !member.status().equals(MemberStatus.down()));
   }
 
   // Both strategies need the same members.

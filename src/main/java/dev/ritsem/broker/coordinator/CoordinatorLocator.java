@@ -68,15 +68,14 @@ public final class CoordinatorLocator {
       return leader(entityId, existing, image);
     }
     return created()
-        .thenCompose(
-            error -> {
-              ClusterImage after = images.current();
-              TopicImage made = TopicsImage.of(after).find(topic.name());
-              return made == null
-                  ? CompletableFuture.failedFuture(
-                      notAvailable("The topic " + topic.name() + " is not in the metadata yet"))
-                  : leader(entityId, made, after);
-            });
+        .thenCompose(error -> {
+          ClusterImage after = images.current();
+          TopicImage made = TopicsImage.of(after).find(topic.name());
+          return made == null
+              ? CompletableFuture.failedFuture(
+                  notAvailable("The topic " + topic.name() + " is not in the metadata yet"))
+              : leader(entityId, made, after);
+        });
   }
 
   private CompletionStage<BrokerRegistration> leader(

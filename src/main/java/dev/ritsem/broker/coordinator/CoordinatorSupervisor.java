@@ -152,9 +152,8 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
 
   /** A failure restarts the node, because requests wait in its coordinators. */
   static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new CoordinatorSupervisor(context, timers, parts)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new CoordinatorSupervisor(context, timers, parts)));
   }
 
   @Override

@@ -267,17 +267,16 @@ final class CoordinatorTurns {
     Map<String, Line> left = new HashMap<>(lines);
     lines.clear();
     waitingCount = 0;
-    left.forEach(
-        (account, line) -> {
-          CompletionStage<Void> turn = line.turn();
-          if (turn != null) {
-            Callbacks.onSuccess(turn, () -> loopTurns.release(account, 1));
-          }
-          for (EntityWork waiting : line.entities().values()) {
-            waiting.responses().forEach(work -> work.ifStopped().run());
-            waiting.others().forEach(work -> work.ifStopped().run());
-          }
-        });
+    left.forEach((account, line) -> {
+      CompletionStage<Void> turn = line.turn();
+      if (turn != null) {
+        Callbacks.onSuccess(turn, () -> loopTurns.release(account, 1));
+      }
+      for (EntityWork waiting : line.entities().values()) {
+        waiting.responses().forEach(work -> work.ifStopped().run());
+        waiting.others().forEach(work -> work.ifStopped().run());
+      }
+    });
   }
 
   private Line queue(String account, Map<Object, EntityWork> entities) {

@@ -412,12 +412,11 @@ final class PartitionCoordinator<
     ResponseCallback<?> reply = message.request().reply();
     if (reply != null) {
       ActorRef<Command> self = getContext().getSelf();
-      reply.whenGivenUp(
-          () -> {
-            if (message.claim()) {
-              self.tell(new GivenUp(message, work));
-            }
-          });
+      reply.whenGivenUp(() -> {
+        if (message.claim()) {
+          self.tell(new GivenUp(message, work));
+        }
+      });
     }
   }
 
@@ -806,13 +805,12 @@ final class PartitionCoordinator<
     return Behaviors.receive(Command.class)
         .onMessage(AppendEnded.class, this::onLastAppends)
         .onMessage(Stop.class, Stop::nodeStops, stop -> Behaviors.stopped())
-        .onAnyMessage(
-            message -> {
-              if (message instanceof Undeliverable request) {
-                request.undelivered();
-              }
-              return Behaviors.same();
-            })
+        .onAnyMessage(message -> {
+          if (message instanceof Undeliverable request) {
+            request.undelivered();
+          }
+          return Behaviors.same();
+        })
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }

@@ -97,10 +97,9 @@ final class PartitionLoading<
   /** Not supervised: it stops, and the supervisor loads the partition again. */
   static <E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>>
       Behavior<Command> create(CoordinatorParts<E, Q, M> shared, PartitionLeadership leadership) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new PartitionLoading<E, Q, M>(context, timers, shared, leadership)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new PartitionLoading<E, Q, M>(context, timers, shared, leadership)));
   }
 
   @Override

@@ -93,9 +93,8 @@ final class RunningStateMachines<
 
   /** Adds the open transactions of loaded entities. */
   void loaded(Map<Long, Set<String>> transactions) {
-    transactions.forEach(
-        (producerId, entityIds) ->
-            entityIds.forEach(entityId -> openTransactions.add(producerId, entityId)));
+    transactions.forEach((producerId, entityIds) ->
+        entityIds.forEach(entityId -> openTransactions.add(producerId, entityId)));
   }
 
   /** Starts a loaded state machine. */

@@ -148,14 +148,13 @@ final class StateMachineCore<
     }
 
     void fail(ErrorCode error) {
-      guarded(
-          () -> {
-            if (ifFailed == null) {
-              reply.refuse(error, null);
-            } else {
-              reply.send(ifFailed.apply(error));
-            }
-          });
+      guarded(() -> {
+        if (ifFailed == null) {
+          reply.refuse(error, null);
+        } else {
+          reply.send(ifFailed.apply(error));
+        }
+      });
     }
   }
 
@@ -226,11 +225,9 @@ final class StateMachineCore<
     if (hasRoomForSavepoints(request.reply())) {
       call(request, output -> machine.handle(request, clock.nowMs(), output));
     } else {
-      guarded(
-          () ->
-              request.refuse(
-                  ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                  "Too many changes are waiting to be appended"));
+      guarded(() ->
+          request.refuse(
+              ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many changes are waiting to be appended"));
     }
   }
 

@@ -43,12 +43,11 @@ final class UndeliveredMessages implements Extension {
   private static Behavior<SuppressedDeadLetter> listener() {
     return Supervised.resuming(
         "undelivered-to-coordinators",
-        Behaviors.receiveMessage(
-            letter -> {
-              if (letter.message() instanceof Undeliverable message) {
-                message.undelivered();
-              }
-              return Behaviors.same();
-            }));
+        Behaviors.receiveMessage(letter -> {
+          if (letter.message() instanceof Undeliverable message) {
+            message.undelivered();
+          }
+          return Behaviors.same();
+        }));
   }
 }

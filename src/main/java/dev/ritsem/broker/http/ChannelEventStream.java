@@ -61,11 +61,10 @@ final class ChannelEventStream implements EventStream {
                 TimeUnit.SECONDS);
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              checks.cancel(false);
-              memory.release();
-            });
+        .addListener(closed -> {
+          checks.cancel(false);
+          memory.release();
+        });
     run(() -> events.begin().accept(this));
   }
 
@@ -99,12 +98,11 @@ final class ChannelEventStream implements EventStream {
   @Override
   public void send(byte[] events, Runnable next) {
     write(Unpooled.wrappedBuffer(events))
-        .addListener(
-            sent -> {
-              if (sent.isSuccess()) {
-                run(next);
-              }
-            });
+        .addListener(sent -> {
+          if (sent.isSuccess()) {
+            run(next);
+          }
+        });
   }
 
   private ChannelFuture write(ByteBuf bytes) {

@@ -455,11 +455,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     ? context.executor()
                     : workers());
     return handle(context, request, responder, path, call)
-        .thenApply(
-            reply -> {
-              Objects.requireNonNull(work).keep(reply);
-              return reply;
-            })
+        .thenApply(reply -> {
+          Objects.requireNonNull(work).keep(reply);
+          return reply;
+        })
         .whenCompleteAsync((reply, failure) -> endTurn(), context.executor());
   }
 

@@ -221,14 +221,13 @@ final class HttpResponder {
           }
           context
               .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part)))
-              .addListener(
-                  sent -> {
-                    if (sent.isSuccess()) {
-                      sendRest(rest);
-                    } else {
-                      onEnd.accept(false);
-                    }
-                  });
+              .addListener(sent -> {
+                if (sent.isSuccess()) {
+                  sendRest(rest);
+                } else {
+                  onEnd.accept(false);
+                }
+              });
         },
         context.executor());
   }

@@ -185,13 +185,12 @@ public record HttpRoute(
      * @param state computed for each request, and every other second for clients that stay
      */
     public HttpRoute live(Function<HttpCall, CompletionStage<?>> state) {
-      return answerLater(
-          call ->
-              call.wantsEvents()
-                  ? CompletableFuture.completedFuture(
-                      new HttpReply.Events(
-                          stream -> new LiveState(call, permission, state, stream).update()))
-                  : state.apply(call).thenApply(HttpReply::json));
+      return answerLater(call ->
+          call.wantsEvents()
+              ? CompletableFuture.completedFuture(
+                  new HttpReply.Events(
+                      stream -> new LiveState(call, permission, state, stream).update()))
+              : state.apply(call).thenApply(HttpReply::json));
     }
   }
 }

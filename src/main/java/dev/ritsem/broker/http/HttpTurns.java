@@ -80,10 +80,9 @@ final class HttpTurns extends ChannelDuplexHandler {
       writeTurn = inTurn(context, () -> writeWaiting(context));
     }
     if (writeTurn == null) {
-      count(
-          () -> {
-            var unused = context.write(part, promise);
-          });
+      count(() -> {
+        var unused = context.write(part, promise);
+      });
     } else {
       writes.add(part, promise);
     }

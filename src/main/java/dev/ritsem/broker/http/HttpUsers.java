@@ -80,11 +80,10 @@ record HttpUsers(
         .thenApplyAsync(
             one ->
                 principal(one)
-                    .orElseThrow(
-                        () ->
-                            new HttpException(
-                                HttpException.UNAUTHORIZED,
-                                login.question(one.authorization() != null))),
+                    .orElseThrow(() ->
+                        new HttpException(
+                            HttpException.UNAUTHORIZED,
+                            login.question(one.authorization() != null))),
             // Only the check of a password takes time.
             place != null ? place : Runnable::run);
   }
@@ -141,9 +140,8 @@ record HttpUsers(
           "starting a session requires the Authorization header and a node that accepts passwords");
     }
     return user(visitor, place)
-        .thenApply(
-            user ->
-                withCookie(SessionCookie.set(request, sessions.begin(user, header), encrypted)));
+        .thenApply(user ->
+            withCookie(SessionCookie.set(request, sessions.begin(user, header), encrypted)));
   }
 
   private static Document withCookie(String cookie) {

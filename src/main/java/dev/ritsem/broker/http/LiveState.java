@@ -59,16 +59,15 @@ final class LiveState {
     // Timers outlast the computation, so they must not refer to its result.
     showWaiting(computed.handle((json, failure) -> true));
     Callbacks.logFailure(
-        computed.handle(
-            (json, failure) -> {
-              if (failure == null) {
-                send("state", json);
-              } else {
-                sendFault(HttpException.logged(failure).getMessage());
-              }
-              stream.later(INTERVAL, this::update);
-              return null;
-            }));
+        computed.handle((json, failure) -> {
+          if (failure == null) {
+            send("state", json);
+          } else {
+            sendFault(HttpException.logged(failure).getMessage());
+          }
+          stream.later(INTERVAL, this::update);
+          return null;
+        }));
   }
 
   /** A client can tell a node that waits for others from one that has died. */

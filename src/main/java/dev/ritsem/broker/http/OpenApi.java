@@ -60,17 +60,16 @@ final class OpenApi {
       }
     }
     Map<BodySchemas, JsonNode> files = new LinkedHashMap<>();
-    routes.forEach(
-        (schemas, served) -> {
-          JsonNode file = schemas.read();
-          Set<String> listed = new TreeSet<>();
-          file.path("operations").fieldNames().forEachRemaining(listed::add);
-          if (!listed.equals(served)) {
-            throw new IllegalStateException(
-                "%s lists %s, but the routes are %s".formatted(schemas, listed, served));
-          }
-          files.put(schemas, file);
-        });
+    routes.forEach((schemas, served) -> {
+      JsonNode file = schemas.read();
+      Set<String> listed = new TreeSet<>();
+      file.path("operations").fieldNames().forEachRemaining(listed::add);
+      if (!listed.equals(served)) {
+        throw new IllegalStateException(
+            "%s lists %s, but the routes are %s".formatted(schemas, listed, served));
+      }
+      files.put(schemas, file);
+    });
     return files;
   }
 

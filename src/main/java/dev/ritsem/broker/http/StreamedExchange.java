@@ -120,18 +120,17 @@ final class StreamedExchange {
     heldBytes = reply.heldBytes();
     responder
         .sendPart(reply.response())
-        .addListener(
-            sent -> {
-              memory.add(-unsentBytes);
-              if (reply.isOver() && !isLast) {
-                responder.closeAfterwards();
-              }
-              if (reply.isOver() || isLast) {
-                responder.endParts();
-              } else {
-                context.channel().config().setAutoRead(true);
-              }
-            });
+        .addListener(sent -> {
+          memory.add(-unsentBytes);
+          if (reply.isOver() && !isLast) {
+            responder.closeAfterwards();
+          }
+          if (reply.isOver() || isLast) {
+            responder.endParts();
+          } else {
+            context.channel().config().setAutoRead(true);
+          }
+        });
   }
 
   /** The response has ended, or the client has left. */

@@ -47,11 +47,10 @@ final class ConditionsReader {
     AtomicBoolean isQueued = new AtomicBoolean();
     return turn -> {
       if (isQueued.compareAndSet(false, true)) {
-        threads.execute(
-            () -> {
-              isQueued.set(false);
-              turn.run();
-            });
+        threads.execute(() -> {
+          isQueued.set(false);
+          turn.run();
+        });
       }
     };
   }

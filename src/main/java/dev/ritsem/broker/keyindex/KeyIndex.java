@@ -104,11 +104,10 @@ public final class KeyIndex implements LogAttachment {
 
   /** Indexes the records of one run, and does a step of a merge. Fails like a query. */
   public void maintain() {
-    run(
-        view -> {
-          runs.merge();
-          return catchUp(view, 1);
-        });
+    run(view -> {
+      runs.merge();
+      return catchUp(view, 1);
+    });
   }
 
   /** The number of entries on the heap. */
@@ -123,14 +122,13 @@ public final class KeyIndex implements LogAttachment {
       return;
     }
     try {
-      run(
-          view -> {
-            // A tail beyond the high watermark is about to be truncated.
-            if (tailSize() > 0 && runs.endOffset() <= view.highWatermark()) {
-              writeTail(view);
-            }
-            return true;
-          });
+      run(view -> {
+        // A tail beyond the high watermark is about to be truncated.
+        if (tailSize() > 0 && runs.endOffset() <= view.highWatermark()) {
+          writeTail(view);
+        }
+        return true;
+      });
     } catch (WireException closedOrLogged) {
       spillNotBeforeMs = log.nowMs() + RETRY_MS;
       discardTail();
@@ -147,15 +145,14 @@ public final class KeyIndex implements LogAttachment {
    * The result covers at least one key. The caller asks again for the rest.
    */
   public long[] lastSequencesOfFirst(List<KeyHash> keys) {
-    return query(
-        view -> {
-          int keysMax = Math.max(1, STEP_SEARCHES_MAX / runs.parts());
-          List<KeyHash> first = keys.subList(0, Math.min(keys.size(), keysMax));
-          long[] erased = erasedTo(first);
-          long[] last = runs.lastSequences(first);
-          Arrays.setAll(last, i -> Math.max(last[i], erased[i]));
-          return last;
-        });
+    return query(view -> {
+      int keysMax = Math.max(1, STEP_SEARCHES_MAX / runs.parts());
+      List<KeyHash> first = keys.subList(0, Math.min(keys.size(), keysMax));
+      long[] erased = erasedTo(first);
+      long[] last = runs.lastSequences(first);
+      Arrays.setAll(last, i -> Math.max(last[i], erased[i]));
+      return last;
+    });
   }
 
   private long[] erasedTo(List<KeyHash> keys) throws IOException {
@@ -194,11 +191,10 @@ public final class KeyIndex implements LogAttachment {
   private <T> T query(Operation<T> query) {
     Optional<T> result =
         run(view -> catchUp(view, QUERY_RUNS_MAX) ? Optional.of(query.on(view)) : Optional.empty());
-    return result.orElseThrow(
-        () ->
-            new WireException(
-                ErrorCode.OFFSET_NOT_AVAILABLE,
-                "The key index of %s is being rebuilt".formatted(log.id().topicPartition())));
+    return result.orElseThrow(() ->
+        new WireException(
+            ErrorCode.OFFSET_NOT_AVAILABLE,
+            "The key index of %s is being rebuilt".formatted(log.id().topicPartition())));
   }
 
   private synchronized <T> T run(Operation<T> operation) {
@@ -296,11 +292,10 @@ public final class KeyIndex implements LogAttachment {
     addBlanks(entries, Math.min(firstRecord, next + RUN_RECORDS));
     if (!batch.isEmpty() && firstRecord <= next + RUN_RECORDS) {
       try (RecordIterator records = RecordIterator.bounded(batch)) {
-        records.forEachRemaining(
-            record -> {
-              addBlanks(entries, record.offset());
-              entries.add(KeyEntry.of(record));
-            });
+        records.forEachRemaining(record -> {
+          addBlanks(entries, record.offset());
+          entries.add(KeyEntry.of(record));
+        });
         tailBytes += Math.max(batch.sizeInBytes(), RecordBatch.HEADER_BYTES + records.readBytes());
       }
       addBlanks(entries, batch.nextOffset());

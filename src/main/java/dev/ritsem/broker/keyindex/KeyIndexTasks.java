@@ -87,16 +87,15 @@ final class KeyIndexTasks {
     CompletableFuture<T> result =
         last.handleAsync((value, failure) -> runWithinMemory(task), this::offer);
     last =
-        result.handle(
-            (value, failure) -> {
-              if (failure != null && !(CompletionCause.of(failure) instanceof WireException)) {
-                logger.error("A task of a key index failed", failure);
-              }
-              pending.decrementAndGet();
-              memory.addTasks(-1);
-              wake.run();
-              return null;
-            });
+        result.handle((value, failure) -> {
+          if (failure != null && !(CompletionCause.of(failure) instanceof WireException)) {
+            logger.error("A task of a key index failed", failure);
+          }
+          pending.decrementAndGet();
+          memory.addTasks(-1);
+          wake.run();
+          return null;
+        });
     return result;
   }
 

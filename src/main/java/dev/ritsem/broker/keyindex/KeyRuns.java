@@ -194,26 +194,24 @@ public final class KeyRuns {
   /** The last sequence number of each key; 0 for a key without records. */
   public long[] lastSequences(List<KeyHash> keys) throws IOException {
     long[] last = new long[keys.size()];
-    searchNewestFirst(
-        entries -> {
-          for (int i = 0; i < last.length; i++) {
-            last[i] = last[i] > 0 ? last[i] : lastSequence(entries, keys.get(i));
-          }
-          return Arrays.stream(last).anyMatch(sequence -> sequence == 0);
-        });
+    searchNewestFirst(entries -> {
+      for (int i = 0; i < last.length; i++) {
+        last[i] = last[i] > 0 ? last[i] : lastSequence(entries, keys.get(i));
+      }
+      return Arrays.stream(last).anyMatch(sequence -> sequence == 0);
+    });
     return last;
   }
 
   /** For each key, the highest number of its erasure markers, which are in no particular order. */
   long[] erasedTo(List<KeyHash> keys) throws IOException {
     long[] erased = new long[keys.size()];
-    searchNewestFirst(
-        entries -> {
-          for (int i = 0; i < erased.length; i++) {
-            erased[i] = Math.max(erased[i], lastSequence(entries, keys.get(i).markers()));
-          }
-          return true;
-        });
+    searchNewestFirst(entries -> {
+      for (int i = 0; i < erased.length; i++) {
+        erased[i] = Math.max(erased[i], lastSequence(entries, keys.get(i).markers()));
+      }
+      return true;
+    });
     return erased;
   }
 
@@ -228,19 +226,16 @@ public final class KeyRuns {
       throws IOException {
     List<KeyEntry> found = new ArrayList<>();
     long wanted = toSequence - fromSequence + 1;
-    searchNewestFirst(
-        entries -> {
-          for (long i = entries.countUpTo(key, toSequence) - 1;
-              i >= 0 && found.size() < wanted;
-              i--) {
-            KeyEntry entry = entries.get(i);
-            if (!entry.key().equals(key) || entry.sequence() < fromSequence) {
-              break;
-            }
-            found.add(entry);
-          }
-          return found.size() < wanted;
-        });
+    searchNewestFirst(entries -> {
+      for (long i = entries.countUpTo(key, toSequence) - 1; i >= 0 && found.size() < wanted; i--) {
+        KeyEntry entry = entries.get(i);
+        if (!entry.key().equals(key) || entry.sequence() < fromSequence) {
+          break;
+        }
+        found.add(entry);
+      }
+      return found.size() < wanted;
+    });
     return found;
   }
 

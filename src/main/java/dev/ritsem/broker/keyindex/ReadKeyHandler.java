@@ -99,10 +99,8 @@ public final class ReadKeyHandler {
             call.page.completeExceptionally(failure);
           }
         });
-    return call.inTime.thenApply(
-        page ->
-            counted(
-                partition, page.orElseThrow(() -> new WireException(ErrorCode.REQUEST_TIMED_OUT))));
+    return call.inTime.thenApply(page ->
+        counted(partition, page.orElseThrow(() -> new WireException(ErrorCode.REQUEST_TIMED_OUT))));
   }
 
   private FairExecutor readersOf(Partition partition) {

@@ -57,21 +57,17 @@ public final class AkkaClusterMembers implements ClusterMembers {
   }
 
   private Behavior<ClusterDomainEvent> watching(Listener listener) {
-    return Behaviors.setup(
-        context -> {
-          cluster
-              .subscriptions()
-              .tell(Subscribe.create(context.getSelf(), ClusterDomainEvent.class));
-          return Behaviors.receiveMessage(
-              event -> {
-                if (event instanceof ClusterEvent.ClusterShuttingDown$) {
-                  // A member that leaves is told that all others are removed.
-                  return Behaviors.ignore();
-                }
-                report(event, listener);
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      cluster.subscriptions().tell(Subscribe.create(context.getSelf(), ClusterDomainEvent.class));
+      return Behaviors.receiveMessage(event -> {
+        if (event instanceof ClusterEvent.ClusterShuttingDown$) {
+          // A member that leaves is told that all others are removed.
+          return Behaviors.ignore();
+        }
+        report(event, listener);
+        return Behaviors.same();
+      });
+    });
   }
 
   private void report(ClusterDomainEvent event, Listener listener) {
@@ -92,14 +88,13 @@ public final class AkkaClusterMembers implements ClusterMembers {
   private static Optional<Node> nodeOf(Member member, boolean reachable) {
     return ClusterRoles.broker(member.getRoles())
         .filter(id -> !isGone(member))
-        .map(
-            id ->
-                new Node(
-                    member.uniqueAddress().longUid(),
-                    id,
-                    member.status().equals(MemberStatus.up()),
-                    reachable,
-                    member.hasRole(ClusterRoles.VOTER) ? voter(id, member.address()) : null));
+        .map(id ->
+            new Node(
+                member.uniqueAddress().longUid(),
+                id,
+                member.status().equals(MemberStatus.up()),
+                reachable,
+                member.hasRole(ClusterRoles.VOTER) ? voter(id, member.address()) : null));
   }
 
   private static Voter voter(BrokerId id, Address address) {

@@ -90,16 +90,13 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
       ActorRef<ControllerActor.Command> controller,
       Consumer<BrokerFailureDetectorCore.Brokers> brokers,
       Clock clock) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(
-                      new Check(),
-                      Duration.ofNanos(BrokerFailureDetectorCore.checkInterval(timings)));
-                  return new BrokerFailureDetector(
-                      context, timings, members, heartbeats, number, controller, brokers, clock);
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(
+              new Check(), Duration.ofNanos(BrokerFailureDetectorCore.checkInterval(timings)));
+          return new BrokerFailureDetector(
+              context, timings, members, heartbeats, number, controller, brokers, clock);
+        }));
   }
 
   private BrokerFailureDetector(

@@ -421,9 +421,8 @@ final class BrokerFailureDetectorCore {
       sessions.put(leaving, session.transferred(version));
     }
     return sessions.entrySet().stream()
-        .filter(
-            entry ->
-                !entry.getKey().equals(leaving) && BrokersImage.of(image).isActive(entry.getKey()))
+        .filter(entry ->
+            !entry.getKey().equals(leaving) && BrokersImage.of(image).isActive(entry.getKey()))
         .allMatch(entry -> entry.getValue().imageVersion() >= transferredBy);
   }
 
@@ -439,14 +438,13 @@ final class BrokerFailureDetectorCore {
 
   private Set<BrokerId> alive(long now) {
     Set<BrokerId> alive = new TreeSet<>();
-    sessions.forEach(
-        (id, session) -> {
-          boolean here = session.member() != null && members.containsKey(session.member());
-          boolean crashed = hasCrashed(id, session.brokerEpoch(), now);
-          if (here && !crashed && now - session.heartbeatAt() <= sessionNanos) {
-            alive.add(id);
-          }
-        });
+    sessions.forEach((id, session) -> {
+      boolean here = session.member() != null && members.containsKey(session.member());
+      boolean crashed = hasCrashed(id, session.brokerEpoch(), now);
+      if (here && !crashed && now - session.heartbeatAt() <= sessionNanos) {
+        alive.add(id);
+      }
+    });
     return alive;
   }
 

@@ -109,13 +109,12 @@ public final class BrokerSession implements LeadershipLease {
     // The image may contain the registration before the controller's response arrives.
     parts
         .images()
-        .subscribe(
-            image -> {
-              BrokerRegistration own = BrokersImage.of(image).find(parts.self());
-              if (own != null && own.incarnation().equals(request.incarnation())) {
-                epochIs(own.epoch());
-              }
-            });
+        .subscribe(image -> {
+          BrokerRegistration own = BrokersImage.of(image).find(parts.self());
+          if (own != null && own.incarnation().equals(request.incarnation())) {
+            epochIs(own.epoch());
+          }
+        });
     actor.tell(new BrokerSessionActor.Register(request));
     return registered.minimalCompletionStage();
   }

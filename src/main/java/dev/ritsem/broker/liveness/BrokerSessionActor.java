@@ -110,9 +110,8 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
   private boolean applying;
 
   static Behavior<Command> create(BrokerSession session) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new BrokerSessionActor(context, timers, session)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new BrokerSessionActor(context, timers, session)));
   }
 
   private BrokerSessionActor(
@@ -139,11 +138,10 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
 
   private static Behavior<ControllerReply<BrokerRegistration>> forwarding(
       ActorRef<Command> to, Function<ControllerReply<BrokerRegistration>, Command> as) {
-    return Behaviors.receiveMessage(
-        reply -> {
-          to.tell(as.apply(reply));
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(reply -> {
+      to.tell(as.apply(reply));
+      return Behaviors.same();
+    });
   }
 
   @Override

@@ -205,18 +205,17 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
       LongUnaryOperator toMs = nanos -> nowMs - TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos);
       List<ObserverStatus> observers = new ArrayList<>();
       new TreeMap<>(now.progress())
-          .forEach(
-              (id, progress) -> {
-                Long caughtUpAt = progress.caughtUpAt();
-                if (now.alive().contains(id)) {
-                  observers.add(
-                      new ObserverStatus(
-                          id,
-                          Math.max(0, progress.newestVersion() - progress.version()),
-                          toMs.applyAsLong(progress.at()),
-                          caughtUpAt == null ? -1 : toMs.applyAsLong(caughtUpAt)));
-                }
-              });
+          .forEach((id, progress) -> {
+            Long caughtUpAt = progress.caughtUpAt();
+            if (now.alive().contains(id)) {
+              observers.add(
+                  new ObserverStatus(
+                      id,
+                      Math.max(0, progress.newestVersion() - progress.version()),
+                      toMs.applyAsLong(progress.at()),
+                      caughtUpAt == null ? -1 : toMs.applyAsLong(caughtUpAt)));
+            }
+          });
       return observers;
     }
 

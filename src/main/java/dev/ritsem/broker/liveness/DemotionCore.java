@@ -150,19 +150,18 @@ final class DemotionCore {
    */
   List<DemoteBroker> due(long now) {
     List<DemoteBroker> due = new ArrayList<>(0);
-    patients.forEach(
-        (id, patient) -> {
-          Complaint complaint = complaintAbout(id, patient, now);
-          if ((complaint == null) != (patient.complaint == null)) {
-            patient.since = now;
-          }
-          patient.complaint = complaint;
-          String reason = isRequested(patient, now) ? null : decide(id, patient, now);
-          if (reason != null) {
-            patient.requestedAt = now;
-            due.add(new DemoteBroker(id, patient.brokerEpoch, reason));
-          }
-        });
+    patients.forEach((id, patient) -> {
+      Complaint complaint = complaintAbout(id, patient, now);
+      if ((complaint == null) != (patient.complaint == null)) {
+        patient.since = now;
+      }
+      patient.complaint = complaint;
+      String reason = isRequested(patient, now) ? null : decide(id, patient, now);
+      if (reason != null) {
+        patient.requestedAt = now;
+        due.add(new DemoteBroker(id, patient.brokerEpoch, reason));
+      }
+    });
     return due;
   }
 
@@ -254,14 +253,13 @@ final class DemotionCore {
   /** All brokers try to reach a demoted one, because none may follow it. */
   private boolean isUnreachable(BrokerId id, long now) {
     Set<BrokerId> complaining = new HashSet<>();
-    patients.forEach(
-        (other, witness) -> {
-          if (witness.condition.unreachable().contains(id)
-              && witness.condition.delayMs() < SLOW_MS
-              && now - witness.reportedAt <= sessionNanos) {
-            complaining.add(other);
-          }
-        });
+    patients.forEach((other, witness) -> {
+      if (witness.condition.unreachable().contains(id)
+          && witness.condition.delayMs() < SLOW_MS
+          && now - witness.reportedAt <= sessionNanos) {
+        complaining.add(other);
+      }
+    });
     if (complaining.isEmpty()) {
       return false;
     }

@@ -144,11 +144,10 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
   }
 
   private static Behavior<ControllerReply<Integer>> forwarding(ActorRef<Command> to) {
-    return Behaviors.receiveMessage(
-        reply -> {
-          to.tell(new Named(reply));
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(reply -> {
+      to.tell(new Named(reply));
+      return Behaviors.same();
+    });
   }
 
   @Override

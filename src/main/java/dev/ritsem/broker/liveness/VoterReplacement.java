@@ -141,12 +141,10 @@ final class VoterReplacement {
     return attempts
         .next(others, nanoTime)
         .map(successor -> addition(lost.get(), successor))
-        .orElseGet(
-            () ->
-                waiting(
-                    lost.get(),
-                    "nodes %s did not catch up in time and will be retried later"
-                        .formatted(others)));
+        .orElseGet(() ->
+            waiting(
+                lost.get(),
+                "nodes %s did not catch up in time and will be retried later".formatted(others)));
   }
 
   /** The candidates that are no voters, those in racks with few voters first. */

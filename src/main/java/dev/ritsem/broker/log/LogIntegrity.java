@@ -263,12 +263,11 @@ public final class LogIntegrity {
     }
     for (Segment segment : view.segments()) {
       needed(segment, view)
-          .forEach(
-              damage ->
-                  ranges.add(
-                      new OffsetRange(
-                          Math.max(damage.offsets().from(), view.logStartOffset()),
-                          damage.offsets().to())));
+          .forEach(damage ->
+              ranges.add(
+                  new OffsetRange(
+                      Math.max(damage.offsets().from(), view.logStartOffset()),
+                      damage.offsets().to())));
     }
     return ranges;
   }
@@ -419,11 +418,10 @@ public final class LogIntegrity {
     log.published().segments().forEach(segment -> known.add(segment.baseOffset()));
     try {
       return disk.list(log.directory()).stream()
-          .filter(
-              file -> {
-                long baseOffset = LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(-1);
-                return baseOffset >= 0 && !known.contains(baseOffset);
-              })
+          .filter(file -> {
+            long baseOffset = LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(-1);
+            return baseOffset >= 0 && !known.contains(baseOffset);
+          })
           .map(Disk.Entry::path)
           .toList();
     } catch (NoSuchFileException lost) {

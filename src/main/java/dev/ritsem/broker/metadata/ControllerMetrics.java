@@ -83,17 +83,16 @@ public final class ControllerMetrics implements MetricsSource {
             bean("ControllerStats", "UncleanLeaderElectionsPerSec"), known -> uncleanElectionRate);
     this.tables = List.of(table);
     this.subscription =
-        images.subscribe(
-            image -> {
-              counts = null;
-              differences.follow(
-                  image,
-                  (before, now) -> {
-                    if (self.equals(image.controllerId()) && isUnclean(before, now)) {
-                      uncleanElections.increment();
-                    }
-                  });
-            });
+        images.subscribe(image -> {
+          counts = null;
+          differences.follow(
+              image,
+              (before, now) -> {
+                if (self.equals(image.controllerId()) && isUnclean(before, now)) {
+                  uncleanElections.increment();
+                }
+              });
+        });
   }
 
   /** Whether the new leader may lack records that were acknowledged. */

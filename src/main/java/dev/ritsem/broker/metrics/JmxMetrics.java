@@ -94,15 +94,14 @@ public final class JmxMetrics implements MetricsObserver, AutoCloseable {
     List<ObjectName> names = new ArrayList<>();
     table
         .beans()
-        .forEach(
-            (name, columns) -> {
-              MetricName row = table.named(name, key);
-              ObjectName shown =
-                  register(new RowBean<>(table, columns, key), row, objectName(row, null));
-              if (shown != null) {
-                names.add(shown);
-              }
-            });
+        .forEach((name, columns) -> {
+          MetricName row = table.named(name, key);
+          ObjectName shown =
+              register(new RowBean<>(table, columns, key), row, objectName(row, null));
+          if (shown != null) {
+            names.add(shown);
+          }
+        });
     return names;
   }
 

@@ -74,12 +74,11 @@ record PrometheusName(String family, String type, String labels) {
 
   static String labels(Map<String, String> tags) {
     StringBuilder labels = new StringBuilder();
-    tags.forEach(
-        (key, value) -> {
-          if (!key.equals("name")) {
-            addLabel(labels, key, value);
-          }
-        });
+    tags.forEach((key, value) -> {
+      if (!key.equals("name")) {
+        addLabel(labels, key, value);
+      }
+    });
     return labels.toString();
   }
 

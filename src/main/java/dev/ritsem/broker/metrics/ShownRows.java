@@ -39,14 +39,13 @@ final class ShownRows<T> {
   void update(List<MetricTable<?>> present, int rowsMax, Show<T> show, Consumer<T> hide) {
     tables
         .entrySet()
-        .removeIf(
-            table -> {
-              boolean gone = !present.contains(table.getKey());
-              if (gone) {
-                table.getValue().rows.values().forEach(hide);
-              }
-              return gone;
-            });
+        .removeIf(table -> {
+          boolean gone = !present.contains(table.getKey());
+          if (gone) {
+            table.getValue().rows.values().forEach(hide);
+          }
+          return gone;
+        });
     for (MetricTable<?> table : present) {
       update(table, Math.min(rowsMax, table.rowsWithBeansMax()), show, hide);
     }

@@ -65,10 +65,8 @@ record DataContract(@Nullable JsonFragment metadata, @Nullable JsonFragment rule
   private static JsonNode merged(JsonNode base, JsonNode over) {
     if (base instanceof ObjectNode object && over.isObject()) {
       over.properties()
-          .forEach(
-              field ->
-                  object.set(
-                      field.getKey(), merged(object.path(field.getKey()), field.getValue())));
+          .forEach(field ->
+              object.set(field.getKey(), merged(object.path(field.getKey()), field.getValue())));
       return object;
     }
     if (base instanceof ArrayNode array && over.isArray()) {

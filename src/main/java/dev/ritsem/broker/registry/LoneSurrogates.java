@@ -34,14 +34,13 @@ final class LoneSurrogates {
     }
     StringBuilder escaped = new StringBuilder();
     json.codePoints()
-        .forEach(
-            point -> {
-              if (isLone(point)) {
-                escaped.append("\\u").append(HexFormat.of().toHexDigits((char) point));
-              } else {
-                escaped.appendCodePoint(point);
-              }
-            });
+        .forEach(point -> {
+          if (isLone(point)) {
+            escaped.append("\\u").append(HexFormat.of().toHexDigits((char) point));
+          } else {
+            escaped.appendCodePoint(point);
+          }
+        });
     return escaped.toString();
   }
 

@@ -247,11 +247,10 @@ public final class NodeRegistry {
     return parts
         .locator()
         .locate(RegistryStateMachine.ENTITY)
-        .thenCompose(
-            leader ->
-                leader.id().equals(parts.self())
-                    ? answerHere(open.call(), open.operation(), open.caller())
-                    : forward(leader.id(), open))
+        .thenCompose(leader ->
+            leader.id().equals(parts.self())
+                ? answerHere(open.call(), open.operation(), open.caller())
+                : forward(leader.id(), open))
         .handle((reply, failure) -> reply == null ? retry(open, failure) : done(reply))
         .thenCompose(reply -> reply);
   }
@@ -267,18 +266,16 @@ public final class NodeRegistry {
     return forwarded
         .acquireWhenFree(owner, FORWARDED_OF_USER_MAX, workers(open.caller()))
         .thenRun(open.caller()::requirePresent)
-        .thenCompose(
-            acquired ->
-                parts
-                    .brokers()
-                    .send(leader, ApiKeys.ENVELOPE, RegistryEnvelope.of(open.call(), user, owner)))
+        .thenCompose(acquired ->
+            parts
+                .brokers()
+                .send(leader, ApiKeys.ENVELOPE, RegistryEnvelope.of(open.call(), user, owner)))
         .whenComplete((response, failure) -> forwarded.release(owner, 1))
-        .thenApply(
-            response -> {
-              RegistryReply reply = RegistryReply.from((EnvelopeResponseData) response);
-              recent.add(open.call(), user, acls, reply);
-              return reply;
-            });
+        .thenApply(response -> {
+          RegistryReply reply = RegistryReply.from((EnvelopeResponseData) response);
+          recent.add(open.call(), user, acls, reply);
+          return reply;
+        });
   }
 
   private Object acls() {
@@ -342,12 +339,11 @@ public final class NodeRegistry {
     PeakMemory memory = newPeakMemory(caller.payer());
     AttemptExecutor workers = new CallWorkers(workers(caller), memory);
     return workers
-        .attempt(
-            () -> {
-              caller.requirePresent();
-              return session(call, operation, caller, stored, workers, memory)
-                  .attempt(operation.answer());
-            })
+        .attempt(() -> {
+          caller.requirePresent();
+          return session(call, operation, caller, stored, workers, memory)
+              .attempt(operation.answer());
+        })
         .thenCompose(reply -> reply);
   }
 
@@ -360,12 +356,11 @@ public final class NodeRegistry {
 
     @Override
     public <T> CompletionStage<T> attempt(Supplier<T> task) {
-      return turns.attempt(
-          () -> {
-            try (memory) {
-              return memory.guarded(task::get);
-            }
-          });
+      return turns.attempt(() -> {
+        try (memory) {
+          return memory.guarded(task::get);
+        }
+      });
     }
   }
 

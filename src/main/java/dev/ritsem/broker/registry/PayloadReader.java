@@ -132,18 +132,16 @@ final class PayloadReader {
         batchesInWork.acquireWhenFree(owner, BATCHES_OF_USER_MAX, place).thenApply(acquired -> 0L);
     for (NamedSchema schema : used) {
       length =
-          length.thenCompose(
-              before ->
-                  find(schema, client, owner, place)
-                      .thenApply(known -> hold(holder, parsed, schema, known, before)));
+          length.thenCompose(before ->
+              find(schema, client, owner, place)
+                  .thenApply(known -> hold(holder, parsed, schema, known, before)));
     }
     return length
         .thenCompose(all -> new Reading(batches, keys, values, parsed, owner, place).begin())
-        .whenComplete(
-            (errors, failure) -> {
-              holder.close();
-              batchesInWork.release(owner, 1);
-            });
+        .whenComplete((errors, failure) -> {
+          holder.close();
+          batchesInWork.release(owner, 1);
+        });
   }
 
   /**
@@ -192,11 +190,10 @@ final class PayloadReader {
     PeakMemory waiting = PeakMemory.ofWaiting(registry.memory().transients(), owner);
     waiting.hold(PeakMemory.Buffer.RESPONSE, reply.body().remaining());
     return place
-        .attempt(
-            () -> {
-              Known known = findParsed(schema);
-              return known != null ? known : parse(schema, RemoteRegistry.read(reply), owner);
-            })
+        .attempt(() -> {
+          Known known = findParsed(schema);
+          return known != null ? known : parse(schema, RemoteRegistry.read(reply), owner);
+        })
         .whenComplete((known, failure) -> waiting.close());
   }
 

@@ -53,11 +53,10 @@ record RegistryMemoryLimit(long sizeMax, JsonFragment owner) {
         state.subjects().values().stream()
             .flatMap(subject -> subject.versions().values().stream())
             .filter(version -> owner.equals(version.more().get(OWNER)))
-            .mapToLong(
-                version ->
-                    RegistryState.entrySize(version.subject())
-                        + JsonFragment.sizeInBytes(version.more())
-                        + charge(version.content(), counted))
+            .mapToLong(version ->
+                RegistryState.entrySize(version.subject())
+                    + JsonFragment.sizeInBytes(version.more())
+                    + charge(version.content(), counted))
             .sum();
     long settings =
         Stream.of(SettingKind.values())

@@ -96,10 +96,9 @@ public final class RegistryOperations {
                 Stream.concat(
                         Stream.of(SubjectName.DEFAULT_CONTEXT),
                         session.state().contexts().values().stream()
-                            .filter(
-                                ids ->
-                                    ids.byId().values().stream()
-                                        .anyMatch(one -> SchemaReads.mayRead(session, one)))
+                            .filter(ids ->
+                                ids.byId().values().stream()
+                                    .anyMatch(one -> SchemaReads.mayRead(session, one)))
                             .map(SchemaIds::context))
                     .distinct()
                     .filter(context -> context.startsWith(prefix))

@@ -263,12 +263,11 @@ final class SchemaControl {
         .usersOf(places)
         .filter(user -> permanent || !user.deleted())
         .findFirst()
-        .ifPresent(
-            user -> {
-              SubjectAndVersion used =
-                  user.used().filter(places::contains).min(Comparator.naturalOrder()).orElseThrow();
-              throw RegistryException.stillUsed(used.subject(), used.version(), user.id());
-            });
+        .ifPresent(user -> {
+          SubjectAndVersion used =
+              user.used().filter(places::contains).min(Comparator.naturalOrder()).orElseThrow();
+          throw RegistryException.stillUsed(used.subject(), used.version(), user.id());
+        });
   }
 
   /** With its last version, a subject loses its settings and the record of its deletion, too. */

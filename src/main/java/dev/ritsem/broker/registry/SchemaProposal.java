@@ -38,15 +38,11 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
       // A client that changes only metadata or rules leaves the schema out.
       SchemaContent latest =
           Optional.ofNullable(session.state().subject(subject))
-              .filter(
-                  found ->
-                      (metadata != null || ruleSet != null)
-                          && session.permissions().mayRead(subject))
+              .filter(found ->
+                  (metadata != null || ruleSet != null) && session.permissions().mayRead(subject))
               .flatMap(found -> found.latest(false))
-              .orElseThrow(
-                  () ->
-                      RegistryException.badSchema(
-                          "the 'schema' field must contain the schema text"))
+              .orElseThrow(() ->
+                  RegistryException.badSchema("the 'schema' field must contain the schema text"))
               .content();
       content =
           new SchemaContent(latest.type(), latest.text(), latest.references(), metadata, ruleSet);

@@ -41,11 +41,10 @@ record SchemaReader(RegistryState state, PeakMemory memory) {
         Stream.of(SchemaType.values())
             .filter(one -> one.name().equals(LetterCase.upper(content.type())))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    RegistryException.badSchema(
-                        "its type '%s' is not one of %s"
-                            .formatted(content.type(), List.of(SchemaType.values()))));
+            .orElseThrow(() ->
+                RegistryException.badSchema(
+                    "its type '%s' is not one of %s"
+                        .formatted(content.type(), List.of(SchemaType.values()))));
     List<ReferencedSchema> references = references(context, content);
     try {
       return type.parse(content.text(), references, memory, kind);

@@ -154,9 +154,8 @@ final class SchemaReads {
     boolean negative = call.isSet("deletedAsNegative");
     List<Integer> versions =
         subject(session).all().stream()
-            .filter(
-                one ->
-                    onlyDeleted ? one.deleted() : !one.deleted() || negative || call.isSet(DELETED))
+            .filter(one ->
+                onlyDeleted ? one.deleted() : !one.deleted() || negative || call.isSet(DELETED))
             .map(one -> one.deleted() && negative ? -one.version() : one.version())
             .toList();
     if (versions.isEmpty()) {
@@ -243,15 +242,14 @@ final class SchemaReads {
     }
     return subject(session).all().stream()
         .filter(one -> session.call().isSet(DELETED) || !one.deleted())
-        .filter(
-            one -> {
-              session.deadline().check();
-              JsonFragment metadata = one.content().metadata();
-              JsonNode properties =
-                  metadata == null ? MissingNode.getInstance() : metadata.tree().path("properties");
-              return IntStream.range(0, keys.size())
-                  .allMatch(i -> properties.path(keys.get(i)).asText("").equals(values.get(i)));
-            })
+        .filter(one -> {
+          session.deadline().check();
+          JsonFragment metadata = one.content().metadata();
+          JsonNode properties =
+              metadata == null ? MissingNode.getInstance() : metadata.tree().path("properties");
+          return IntStream.range(0, keys.size())
+              .allMatch(i -> properties.path(keys.get(i)).asText("").equals(values.get(i)));
+        })
         .reduce((before, after) -> after)
         .map(found -> RegistryReply.json(view(session, found)))
         .orElseThrow(() -> RegistryException.noSchema("no version has these properties"));
@@ -262,11 +260,10 @@ final class SchemaReads {
     boolean latestOnly = session.call().isSet("latestOnly");
     List<SchemaVersion> all =
         readable(session)
-            .flatMap(
-                subject ->
-                    latestOnly
-                        ? subject.latest(withDeleted).stream()
-                        : (withDeleted ? subject.all() : subject.live()).stream())
+            .flatMap(subject ->
+                latestOnly
+                    ? subject.latest(withDeleted).stream()
+                    : (withDeleted ? subject.all() : subject.live()).stream())
             .toList();
     List<SchemaVersion> page = session.call().page(all).stream().limit(SCHEMAS_MAX).toList();
     if (page.stream().mapToLong(one -> one.content().sizeInBytes()).sum() > LIST_BYTES_MAX) {

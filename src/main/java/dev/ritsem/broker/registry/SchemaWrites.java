@@ -194,10 +194,9 @@ final class SchemaWrites {
       RegistrySession session, ParsedSchema parsed, Comparison comparison) {
     parsed
         .problemAsNewSchema()
-        .ifPresent(
-            problem -> {
-              throw RegistryException.badSchema(problem);
-            });
+        .ifPresent(problem -> {
+          throw RegistryException.badSchema(problem);
+        });
     List<String> problems = problems(session, parsed, comparison);
     if (!problems.isEmpty()) {
       throw RegistryException.incompatible(session.call().subject(), String.join(" ", problems));
@@ -226,10 +225,9 @@ final class SchemaWrites {
     return new VersionSearch(session, proposal, proposal.read(session.reader()), normalize)
         .find(withDeleted)
         .map(version -> RegistryReply.json(SchemaReads.view(session, version)))
-        .orElseThrow(
-            () ->
-                RegistryException.noSchema(
-                    "subject '%s' has no version with this schema".formatted(proposal.subject())));
+        .orElseThrow(() ->
+            RegistryException.noSchema(
+                "subject '%s' has no version with this schema".formatted(proposal.subject())));
   }
 
   /** The versions that the level of the subject demands. */

@@ -123,9 +123,8 @@ record SubjectRules(RegistryState state, String subject) {
         versions == null || level == CompatibilityLevel.NONE
             ? List.of()
             : versions.live().stream()
-                .filter(
-                    one ->
-                        group.isEmpty() || property(one.content().metadata(), group).equals(wanted))
+                .filter(one ->
+                    group.isEmpty() || property(one.content().metadata(), group).equals(wanted))
                 .toList();
     return new Comparison(
         level,

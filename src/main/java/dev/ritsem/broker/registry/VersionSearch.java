@@ -42,9 +42,8 @@ record VersionSearch(
     return versions.stream()
         .filter(one -> one.content().equals(wanted))
         .findFirst()
-        .or(
-            () ->
-                versions.stream().limit(PARSED_MAX).filter(one -> isSame(one, wanted)).findFirst());
+        .or(() ->
+            versions.stream().limit(PARSED_MAX).filter(one -> isSame(one, wanted)).findFirst());
   }
 
   /** Other registries store texts that differ in spaces, or in what normalization removes. */

@@ -242,18 +242,17 @@ public final class ReplicaMetrics implements MetricsSource {
   private Map<TopicPartition, Held> held(Map<TopicPartition, Row> rows, long now) {
     Snapshot before = snapshot;
     Map<TopicPartition, Held> held = new HashMap<>();
-    rows.forEach(
-        (id, row) -> {
-          LogNumbers log = row.log();
-          if (row.leads() && log != null && log.lastStableOffset() < log.highWatermark()) {
-            Held known = before == null ? null : before.held().get(id);
-            held.put(
-                id,
-                known != null && known.offset() == log.lastStableOffset()
-                    ? known
-                    : new Held(log.lastStableOffset(), now));
-          }
-        });
+    rows.forEach((id, row) -> {
+      LogNumbers log = row.log();
+      if (row.leads() && log != null && log.lastStableOffset() < log.highWatermark()) {
+        Held known = before == null ? null : before.held().get(id);
+        held.put(
+            id,
+            known != null && known.offset() == log.lastStableOffset()
+                ? known
+                : new Held(log.lastStableOffset(), now));
+      }
+    });
     return held;
   }
 

@@ -37,12 +37,11 @@ final class ListenerConfigs {
   static Map<String, Object> of(Settings settings, ListenerName listener, String mechanism) {
     Map<String, String> given = given(settings);
     Map<String, String> flat = new HashMap<>(given);
-    given.forEach(
-        (name, value) -> {
-          if (name.startsWith(listener.configPrefix())) {
-            flat.put(name.substring(listener.configPrefix().length()), value);
-          }
-        });
+    given.forEach((name, value) -> {
+      if (name.startsWith(listener.configPrefix())) {
+        flat.put(name.substring(listener.configPrefix().length()), value);
+      }
+    });
     String prefix = listener.saslMechanismConfigPrefix(mechanism);
     Map<String, Object> configs = of(flat, listener, prefix);
     if (given.containsKey(prefix + SaslConfigs.SASL_JAAS_CONFIG)) {

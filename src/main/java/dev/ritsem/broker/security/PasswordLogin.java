@@ -44,13 +44,12 @@ public final class PasswordLogin {
         .filter(one -> !plainIsEnough || one.takesScramUsers())
         .map(SaslMechanism::name)
         .filter(ClientProof::takesPassword)
-        .map(
-            name ->
-                check(
-                    security.newExchange(client, () -> Optional.ofNullable(tls), clock),
-                    name,
-                    user,
-                    password))
+        .map(name ->
+            check(
+                security.newExchange(client, () -> Optional.ofNullable(tls), clock),
+                name,
+                user,
+                password))
         .flatMap(Optional::stream)
         .findFirst();
   }

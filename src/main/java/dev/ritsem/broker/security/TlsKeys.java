@@ -201,16 +201,15 @@ public final class TlsKeys implements AutoCloseable {
     Instant now = Instant.ofEpochMilli(nowMs);
     expiry()
         .filter(end -> now.isAfter(end.minus(ConnectionSecurity.EXPIRY_NOTICE)))
-        .ifPresent(
-            end -> {
-              nextWarningMs = nowMs + BETWEEN_WARNINGS_MS;
-              log.warn(
-                  "The certificate of listener {} {} on {}; clients cannot connect after that"
-                      + " time. Replace its key store, for example with 'ritsem secure renew'",
-                  listener,
-                  now.isBefore(end) ? "expires" : "expired",
-                  end);
-            });
+        .ifPresent(end -> {
+          nextWarningMs = nowMs + BETWEEN_WARNINGS_MS;
+          log.warn(
+              "The certificate of listener {} {} on {}; clients cannot connect after that"
+                  + " time. Replace its key store, for example with 'ritsem secure renew'",
+              listener,
+              now.isBefore(end) ? "expires" : "expired",
+              end);
+        });
   }
 
   /** When this node's certificate expires; empty if an own engine factory hides it. */

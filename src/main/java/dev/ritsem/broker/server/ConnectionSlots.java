@@ -93,11 +93,10 @@ final class ConnectionSlots {
     channel.attr(SLOT).set(slot);
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              slot.beforeLogin.release();
-              release(slot);
-            });
+        .addListener(closed -> {
+          slot.beforeLogin.release();
+          release(slot);
+        });
   }
 
   private synchronized long roomBeforeLogin() {

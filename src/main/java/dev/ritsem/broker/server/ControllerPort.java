@@ -238,10 +238,9 @@ public final class ControllerPort {
       Promise<Void> over = loops.aside().newPromise();
       Runnable end = () -> over.setSuccess(null);
       RemotingRelay.connect(channel, client, received, target, waitLimit)
-          .addListener(
-              dialled -> {
-                var unused = loops.aside().schedule(end, pauseMs, TimeUnit.MILLISECONDS);
-              });
+          .addListener(dialled -> {
+            var unused = loops.aside().schedule(end, pauseMs, TimeUnit.MILLISECONDS);
+          });
       return over;
     }
 

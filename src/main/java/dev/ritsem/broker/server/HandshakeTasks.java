@@ -98,14 +98,13 @@ public final class HandshakeTasks extends ChannelDuplexHandler implements Execut
   private void submit(Runnable task, Executor threads) {
     isHeldBack = false;
     try {
-      threads.execute(
-          () -> {
-            try {
-              task.run();
-            } finally {
-              channel.eventLoop().execute(this::finished);
-            }
-          });
+      threads.execute(() -> {
+        try {
+          task.run();
+        } finally {
+          channel.eventLoop().execute(this::finished);
+        }
+      });
     } catch (RejectedExecutionException stopped) {
       log.debug("Closing the connection from {}: the listener has stopped", client, stopped);
       var unused = channel.close();

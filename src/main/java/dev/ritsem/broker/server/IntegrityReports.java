@@ -43,10 +43,8 @@ final class IntegrityReports {
     return new IntegrityReport(
         suspects,
         replicas.repairMetrics().recent(nowMs).stream()
-            .map(
-                one ->
-                    new Offsets(
-                        one.partition().topic(), one.partition().partition(), one.offsets()))
+            .map(one ->
+                new Offsets(one.partition().topic(), one.partition().partition(), one.offsets()))
             .toList(),
         unreadableRemote,
         replicas.repairMetrics().uncompared().stream().limit(RANGES_MAX).toList(),
@@ -61,9 +59,8 @@ final class IntegrityReports {
           .filter(range -> range.from() < localStart)
           .limit(RANGES_MAX)
           .map(range -> new OffsetRange(range.from(), Math.min(range.to(), localStart)))
-          .forEach(
-              range ->
-                  unreadable.add(new Offsets(leader.id().topic(), leader.id().partition(), range)));
+          .forEach(range ->
+              unreadable.add(new Offsets(leader.id().topic(), leader.id().partition(), range)));
     }
   }
 
@@ -84,14 +81,13 @@ final class IntegrityReports {
         number,
         partition.partitionEpoch(),
         recovery.reports().stream()
-            .map(
-                one ->
-                    new ReplicaLog(
-                        one.broker().value(),
-                        one.endOffset(),
-                        one.requiredEnd(),
-                        one.damaged(),
-                        one.diverged()))
+            .map(one ->
+                new ReplicaLog(
+                    one.broker().value(),
+                    one.endOffset(),
+                    one.requiredEnd(),
+                    one.damaged(),
+                    one.diverged()))
             .toList(),
         recovery.comparing(),
         partition.awaitedReplicas(image).stream().map(BrokerId::value).toList(),

@@ -99,12 +99,11 @@ public final class MetricsReporters implements MetricsObserver {
     labels.put("kafka.node.id", Integer.toString(nodeId));
     settings
         .originals()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(CONTEXT_PREFIX)) {
-                labels.put(key.substring(CONTEXT_PREFIX.length()), value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.startsWith(CONTEXT_PREFIX)) {
+            labels.put(key.substring(CONTEXT_PREFIX.length()), value);
+          }
+        });
     MetricsContext context = new KafkaMetricsContext(NAMESPACE, labels);
     return CompletableFuture.allOf(
             reporters.stream()

@@ -85,10 +85,9 @@ public final class PartitionTraffic {
     return new TrafficReport(
         samples.entrySet().stream()
             .filter(one -> one.getValue().in() + one.getValue().out() >= BYTES_PER_SECOND_MIN)
-            .map(
-                one ->
-                    new TrafficReport.Entry(
-                        one.getKey(), new Traffic(one.getValue().in(), one.getValue().out())))
+            .map(one ->
+                new TrafficReport.Entry(
+                    one.getKey(), new Traffic(one.getValue().in(), one.getValue().out())))
             .toList());
   }
 }

@@ -46,20 +46,17 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
     ChannelFuture dialling =
         dial(accepted.eventLoop(), accepted.alloc(), new RemotingRelay(accepted), target, timeout);
     Channel dialled = dialling.channel();
-    return dialling.addListener(
-        result -> {
-          if (result.isSuccess() && accepted.isActive()) {
-            dialled
-                .write(RelayHeader.of(client))
-                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-            accepted.pipeline().addLast(new RemotingRelay(dialled)).fireChannelRead(received);
-            accepted.config().setAutoRead(true);
-          } else {
-            received.release();
-            closeWhenWritten(accepted);
-            closeWhenWritten(dialled);
-          }
-        });
+    return dialling.addListener(result -> {
+      if (result.isSuccess() && accepted.isActive()) {
+        dialled.write(RelayHeader.of(client)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        accepted.pipeline().addLast(new RemotingRelay(dialled)).fireChannelRead(received);
+        accepted.config().setAutoRead(true);
+      } else {
+        received.release();
+        closeWhenWritten(accepted);
+        closeWhenWritten(dialled);
+      }
+    });
   }
 
   static ChannelFuture dial(

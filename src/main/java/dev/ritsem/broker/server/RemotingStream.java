@@ -87,26 +87,24 @@ final class RemotingStream {
     if (link == null && !members.isEmpty()) {
       ChannelFuture dialling = dialler.apply(new Link());
       link = dialling.channel();
-      dialling.addListener(
-          result -> {
-            if (result.isSuccess()) {
-              warnOfEndedLinks();
-              dialling
-                  .channel()
-                  .closeFuture()
-                  .addListener(
-                      closed -> {
-                        endedLinks++;
-                        ended();
-                      });
-              write(dialling.channel(), Unpooled.copiedBuffer(header, StandardCharsets.US_ASCII));
-              pass();
-            } else {
-              log.debug("Cannot connect to remoting", result.cause());
-              // Without a socket, Netty calls from another thread.
-              loop.execute(this::ended);
-            }
-          });
+      dialling.addListener(result -> {
+        if (result.isSuccess()) {
+          warnOfEndedLinks();
+          dialling
+              .channel()
+              .closeFuture()
+              .addListener(closed -> {
+                endedLinks++;
+                ended();
+              });
+          write(dialling.channel(), Unpooled.copiedBuffer(header, StandardCharsets.US_ASCII));
+          pass();
+        } else {
+          log.debug("Cannot connect to remoting", result.cause());
+          // Without a socket, Netty calls from another thread.
+          loop.execute(this::ended);
+        }
+      });
     }
   }
 

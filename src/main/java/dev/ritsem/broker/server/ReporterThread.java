@@ -51,25 +51,23 @@ final class ReporterThread {
       Map<String, Object> configs, MetricsContext context, String clusterId) {
     return CompletableFuture.runAsync(
         () ->
-            begin(
-                () -> {
-                  reporter.configure(configs);
-                  if (reporter instanceof ClusterResourceListener listener) {
-                    listener.onUpdate(new ClusterResource(clusterId));
-                  }
-                  reporter.contextChange(context);
-                }),
+            begin(() -> {
+              reporter.configure(configs);
+              if (reporter instanceof ClusterResourceListener listener) {
+                listener.onUpdate(new ClusterResource(clusterId));
+              }
+              reporter.contextChange(context);
+            }),
         thread);
   }
 
   /** Reports the difference to these metrics, soon. */
   void update(Map<MetricName, KafkaMetric> metrics) {
     if (waiting.compareAndSet(false, true)) {
-      thread.execute(
-          () -> {
-            waiting.set(false);
-            report(new HashMap<>(metrics));
-          });
+      thread.execute(() -> {
+        waiting.set(false);
+        report(new HashMap<>(metrics));
+      });
     }
   }
 
@@ -91,12 +89,11 @@ final class ReporterThread {
         call(() -> reporter.metricRemoval(old.getValue()));
       }
     }
-    metrics.forEach(
-        (key, metric) -> {
-          if (reported.putIfAbsent(key, metric) == null) {
-            call(() -> reporter.metricChange(metric));
-          }
-        });
+    metrics.forEach((key, metric) -> {
+      if (reported.putIfAbsent(key, metric) == null) {
+        call(() -> reporter.metricChange(metric));
+      }
+    });
   }
 
   /** A reporter that does not begin gets nothing more. */

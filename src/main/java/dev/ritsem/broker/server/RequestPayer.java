@@ -17,10 +17,9 @@ public final class RequestPayer {
       return Optional.empty();
     }
     return PayerTag.in(request)
-        .or(
-            () ->
-                request instanceof EnvelopeRequestData envelope
-                    ? Optional.ofNullable(EnvelopeUser.namedIn(envelope)).map(EnvelopeUser::account)
-                    : Optional.empty());
+        .or(() ->
+            request instanceof EnvelopeRequestData envelope
+                ? Optional.ofNullable(EnvelopeUser.namedIn(envelope)).map(EnvelopeUser::account)
+                : Optional.empty());
   }
 }

@@ -76,11 +76,10 @@ final class SecuredListeners implements AutoCloseable {
                 () ->
                     byName
                         .values()
-                        .forEach(
-                            security -> {
-                              security.reloadKeys();
-                              security.warnOfExpiry(clock.nowMs());
-                            })),
+                        .forEach(security -> {
+                          security.reloadKeys();
+                          security.warnOfExpiry(clock.nowMs());
+                        })),
             KEY_CHECK_MS,
             KEY_CHECK_MS,
             TimeUnit.MILLISECONDS);

@@ -470,12 +470,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   }
 
   private void decodeInTurn() {
-    takeUndecoded(
-        frame -> {
-          if (!closing) {
-            decode(frame, 0, frame.readableBytes());
-          }
-        });
+    takeUndecoded(frame -> {
+      if (!closing) {
+        decode(frame, 0, frame.readableBytes());
+      }
+    });
     connection.resumeReading();
   }
 

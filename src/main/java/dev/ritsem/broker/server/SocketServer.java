@@ -502,11 +502,10 @@ public final class SocketServer {
     }
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              connections.remove(connection);
-              connection.events().count(Event.CLOSED);
-            });
+        .addListener(closed -> {
+          connections.remove(connection);
+          connection.events().count(Event.CLOSED);
+        });
     if (!isOfBrokers(listener)) {
       parts.slots().add(channel, ClientNetwork.of(client), connection::evict);
     }

@@ -56,9 +56,8 @@ public record StorageReports(
     Map<String, List<Stray>> strays = new TreeMap<>();
     directories.stream()
         .filter(directory -> !replicas.isOffline(directory))
-        .forEach(
-            directory ->
-                strays.put(directory.toAbsolutePath().toString(), strays(disk, directory)));
+        .forEach(directory ->
+            strays.put(directory.toAbsolutePath().toString(), strays(disk, directory)));
     OpenFiles files = OpenFiles.now();
     return new StorageReport(
         strays,

@@ -53,10 +53,9 @@ public final class Restarts {
       List<Failure> failures = Objects.requireNonNull(latest.get());
       long now = clock.nanoTime();
       return failures.stream()
-          .map(
-              one ->
-                  new Restart(
-                      one.actor(), isOfNode, Duration.ofNanos(now - one.nanoTime()).toMillis()));
+          .map(one ->
+              new Restart(
+                  one.actor(), isOfNode, Duration.ofNanos(now - one.nanoTime()).toMillis()));
     }
   }
 

@@ -52,10 +52,8 @@ final class AbortedSearches {
     /** False if the log may have another history by now. */
     boolean isOf(RemoteSegments segments) {
       return segments.all().stream()
-          .anyMatch(
-              one ->
-                  one.remoteLogSegmentId().equals(last)
-                      && segments.abandonedFrom(one) >= nextOffset);
+          .anyMatch(one ->
+              one.remoteLogSegmentId().equals(last) && segments.abandonedFrom(one) >= nextOffset);
     }
   }
 

@@ -70,12 +70,11 @@ final class CopiesOfRange {
   Optional<RemoteLogSegmentMetadata> bestWith(
       long offset, Predicate<RemoteLogSegmentMetadata> counts) {
     return copies.stream()
-        .filter(
-            copy ->
-                range.contains(offset)
-                    && copy.segment().startOffset() <= offset
-                    && offset < copy.endOffset()
-                    && counts.test(copy.segment()))
+        .filter(copy ->
+            range.contains(offset)
+                && copy.segment().startOffset() <= offset
+                && offset < copy.endOffset()
+                && counts.test(copy.segment()))
         .max(
             Comparator.comparing((Copy copy) -> copy.damaged().isEmpty())
                 .thenComparingLong(copy -> copy.segment().eventTimestampMs()))

@@ -217,9 +217,8 @@ final class DeletedTieredTopics {
                         left.stream().map(DeletedTieredTopics::topic).distinct().toList())),
                 CONTROLLER_LIMIT,
                 "cannot get the tiered topics from the controller"));
-    left.removeIf(
-        segment ->
-            tiered.contains(topic(segment)) || isOfPresent(image.find(topic(segment)), segment));
+    left.removeIf(segment ->
+        tiered.contains(topic(segment)) || isOfPresent(image.find(topic(segment)), segment));
     if (left.isEmpty()) {
       return true;
     }

@@ -300,12 +300,11 @@ final class RemoteIndexes {
       return false;
     }
     return transactions(index).stream()
-        .allMatch(
-            one ->
-                one.firstOffset() >= 0
-                    && one.firstOffset() <= one.lastOffset()
-                    && one.lastOffset() >= segment.startOffset()
-                    && one.lastOffset() <= segment.endOffset());
+        .allMatch(one ->
+            one.firstOffset() >= 0
+                && one.firstOffset() <= one.lastOffset()
+                && one.lastOffset() >= segment.startOffset()
+                && one.lastOffset() <= segment.endOffset());
   }
 
   /** Has the indexes of a segment read again. */

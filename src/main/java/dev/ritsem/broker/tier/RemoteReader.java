@@ -150,11 +150,10 @@ final class RemoteReader {
     Wanted byOffset = new Wanted(id(segment), -1 - offset);
     Wanted wanted = position >= 0 ? new Wanted(id(segment), position) : byOffset;
     return download(segment, wanted, () -> loader.load(offset))
-        .thenCompose(
-            done ->
-                cache.find(id(segment), offset) == null
-                    ? download(segment, byOffset, () -> loader.load(offset))
-                    : CompletableFuture.<Void>completedFuture(null));
+        .thenCompose(done ->
+            cache.find(id(segment), offset) == null
+                ? download(segment, byOffset, () -> loader.load(offset))
+                : CompletableFuture.<Void>completedFuture(null));
   }
 
   /**
@@ -177,12 +176,10 @@ final class RemoteReader {
                         .indexes()
                         .replayOf(segments.get())
                         .producersBefore(segment, offset, expirationMs)))
-        .thenCompose(
-            done ->
-                producers.isDone()
-                    ? producers
-                    : CompletableFuture.failedFuture(
-                        new IOException("the segment is being replayed")));
+        .thenCompose(done ->
+            producers.isDone()
+                ? producers
+                : CompletableFuture.failedFuture(new IOException("the segment is being replayed")));
   }
 
   /** Ends the downloads that have not ended: threads may wait for them. */
@@ -198,12 +195,11 @@ final class RemoteReader {
   CompletableFuture<Void> awaitAtMost(CompletableFuture<Void> download, long waitMs) {
     return downloads
         .completeAfter(download.copy(), waitMs)
-        .thenRun(
-            () -> {
-              if (!download.isDone()) {
-                metrics.count(Event.LATE_FETCHES);
-              }
-            });
+        .thenRun(() -> {
+          if (!download.isDone()) {
+            metrics.count(Event.LATE_FETCHES);
+          }
+        });
   }
 
   /** Whether the search for the aborted transactions of the part with an offset has not ended. */

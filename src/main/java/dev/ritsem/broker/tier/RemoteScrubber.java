@@ -82,17 +82,16 @@ final class RemoteScrubber {
     }
 
     busy = true;
-    thread.execute(
-        () -> {
-          try {
-            long pauseMs =
-                Math.min(
-                    scrubNext(logs, intervalMs), settings.get().get(TierSettings.TASK_INTERVAL_MS));
-            nextNanos = Clock.later(clock.nanoTime(), TimeUnit.MILLISECONDS.toNanos(pauseMs));
-          } finally {
-            busy = false;
-          }
-        });
+    thread.execute(() -> {
+      try {
+        long pauseMs =
+            Math.min(
+                scrubNext(logs, intervalMs), settings.get().get(TierSettings.TASK_INTERVAL_MS));
+        nextNanos = Clock.later(clock.nanoTime(), TimeUnit.MILLISECONDS.toNanos(pauseMs));
+      } finally {
+        busy = false;
+      }
+    });
   }
 
   /** Returns the pause before the next object in ms. */

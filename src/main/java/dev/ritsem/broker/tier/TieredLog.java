@@ -245,11 +245,10 @@ final class TieredLog implements RemoteLog {
   /** A search for aborted transactions takes further steps while the request waits. */
   private CompletableFuture<Void> fetchUntil(long offset, long untilNanos) {
     CompletableFuture<Void> ended = fetchOnce(offset);
-    return ended.thenCompose(
-        done ->
-            isSearchingAborted(offset) && reader.nanoTime() - untilNanos < 0
-                ? fetchUntil(offset, untilNanos)
-                : ended);
+    return ended.thenCompose(done ->
+        isSearchingAborted(offset) && reader.nanoTime() - untilNanos < 0
+            ? fetchUntil(offset, untilNanos)
+            : ended);
   }
 
   private CompletableFuture<Void> fetchOnce(long offset) {
@@ -259,14 +258,13 @@ final class TieredLog implements RemoteLog {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> download = reader.fetch(this::loaded, segment, offset);
-    return download.handle(
-        (part, failure) -> {
-          if (failure != null) {
-            updateDamage();
-          }
-          lastFailure = failure == null ? null : new Failure(offset, CompletionCause.of(failure));
-          return (Void) null;
-        });
+    return download.handle((part, failure) -> {
+      if (failure != null) {
+        updateDamage();
+      }
+      lastFailure = failure == null ? null : new Failure(offset, CompletionCause.of(failure));
+      return (Void) null;
+    });
   }
 
   @Override

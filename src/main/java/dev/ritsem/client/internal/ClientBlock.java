@@ -61,22 +61,21 @@ public final class ClientBlock {
     Map<String, Setting<?>> known = byKey(declared);
     Map<String, Settings.Given> values = new TreeMap<>();
     flatten(block)
-        .forEach(
-            (path, value) -> {
-              boolean inSection = path.startsWith(section + ".");
-              if (!inSection && SECTIONS.stream().anyMatch(other -> path.startsWith(other + "."))) {
-                return;
-              }
-              String key = inSection ? path.substring(section.length() + 1) : path;
-              Setting<?> setting = known.get(key);
-              if (setting == null) {
-                checkIgnorable(path, key, value, (inSection ? known : TOP_LEVEL).keySet());
-              } else if (inSection) {
-                values.put(setting.name(), value);
-              } else {
-                values.putIfAbsent(setting.name(), value);
-              }
-            });
+        .forEach((path, value) -> {
+          boolean inSection = path.startsWith(section + ".");
+          if (!inSection && SECTIONS.stream().anyMatch(other -> path.startsWith(other + "."))) {
+            return;
+          }
+          String key = inSection ? path.substring(section.length() + 1) : path;
+          Setting<?> setting = known.get(key);
+          if (setting == null) {
+            checkIgnorable(path, key, value, (inSection ? known : TOP_LEVEL).keySet());
+          } else if (inSection) {
+            values.put(setting.name(), value);
+          } else {
+            values.putIfAbsent(setting.name(), value);
+          }
+        });
     return values;
   }
 

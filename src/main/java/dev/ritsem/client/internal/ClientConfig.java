@@ -69,12 +69,11 @@ public final class ClientConfig {
    */
   public static ClientConfig of(List<Setting<?>> declared, Map<String, String> properties) {
     Map<String, Settings.Given> given = new TreeMap<>();
-    properties.forEach(
-        (name, text) -> {
-          if (hasEffect(declared, name, text)) {
-            given.put(name, new Settings.Given(text, SOURCE));
-          }
-        });
+    properties.forEach((name, text) -> {
+      if (hasEffect(declared, name, text)) {
+        given.put(name, new Settings.Given(text, SOURCE));
+      }
+    });
     return validated(declared, given);
   }
 

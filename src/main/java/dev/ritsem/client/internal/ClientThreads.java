@@ -23,13 +23,12 @@ public final class ClientThreads implements Extension {
     AkkaVersion.require("Ritsem", "2.6.21");
     KafkaClients.requireSupported();
     this.eventLoops = EventLoops.ofApplication();
-    system.registerOnTermination(
-        () ->
-            eventLoops
-                .close(SHUTDOWN)
-                .toCompletableFuture()
-                .completeOnTimeout(null, SHUTDOWN.toMillis(), TimeUnit.MILLISECONDS)
-                .join());
+    system.registerOnTermination(() ->
+        eventLoops
+            .close(SHUTDOWN)
+            .toCompletableFuture()
+            .completeOnTimeout(null, SHUTDOWN.toMillis(), TimeUnit.MILLISECONDS)
+            .join());
   }
 
   /** The actor system's event loops. */

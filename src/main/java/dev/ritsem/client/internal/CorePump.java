@@ -244,9 +244,8 @@ public final class CorePump<C extends ClientCore> {
       Callbacks.onComplete(
           CompletableFuture.allOf(
               requests.stream()
-                  .map(
-                      last ->
-                          transport.send(last.broker(), last.purpose(), last.api(), last.body()))
+                  .map(last ->
+                      transport.send(last.broker(), last.purpose(), last.api(), last.body()))
                   .map(answer -> answer.toCompletableFuture())
                   .toArray(CompletableFuture<?>[]::new)),
           (done, failure) -> answered.complete(null));

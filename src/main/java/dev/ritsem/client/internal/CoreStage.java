@@ -166,11 +166,8 @@ public abstract class CoreStage<C extends ClientCore> {
       CompletionStage<Void> closed =
           pump == null ? CompletableFuture.allOf() : pump.close(onStop(pump.core()));
       Callbacks.logFailure(
-          closed.handle(
-              (none, closing) ->
-                  cause == null
-                      ? ended.complete(Done.done())
-                      : ended.completeExceptionally(cause)));
+          closed.handle((none, closing) ->
+              cause == null ? ended.complete(Done.done()) : ended.completeExceptionally(cause)));
     }
   }
 }

@@ -47,18 +47,16 @@ public final class RestartingControl implements Control {
   public static <E> Source<E, Control> source(
       RestartSettings settings, Creator<Source<E, Control>> sources) {
     return Source.<RestartingControl>maybe()
-        .mapMaterializedValue(
-            only -> {
-              RestartingControl control = new RestartingControl();
-              only.complete(Optional.of(control));
-              return (Control) control;
-            })
-        .flatMapConcat(
-            control ->
-                RestartSource.onFailuresWithBackoff(settings, () -> control.next(sources))
-                    .via(control.backoff.flow())
-                    .watchTermination(
-                        (none, ended) -> ended.whenComplete((done, failure) -> control.onEnded())));
+        .mapMaterializedValue(only -> {
+          RestartingControl control = new RestartingControl();
+          only.complete(Optional.of(control));
+          return (Control) control;
+        })
+        .flatMapConcat(control ->
+            RestartSource.onFailuresWithBackoff(settings, () -> control.next(sources))
+                .via(control.backoff.flow())
+                .watchTermination(
+                    (none, ended) -> ended.whenComplete((done, failure) -> control.onEnded())));
   }
 
   /** Creates the next source; an empty one after a stop. */
@@ -70,11 +68,10 @@ public final class RestartingControl implements Control {
     }
     return sources
         .create()
-        .mapMaterializedValue(
-            control -> {
-              attach(control);
-              return NotUsed.getInstance();
-            });
+        .mapMaterializedValue(control -> {
+          attach(control);
+          return NotUsed.getInstance();
+        });
   }
 
   private void attach(Control control) {
@@ -199,11 +196,10 @@ public final class RestartingControl implements Control {
     synchronized (this) {
       now = running;
     }
-    return now.thenCompose(
-        control ->
-            question
-                .apply(control)
-                .exceptionallyCompose(failure -> askNext(control, question, failure)));
+    return now.thenCompose(control ->
+        question
+            .apply(control)
+            .exceptionallyCompose(failure -> askNext(control, question, failure)));
   }
 
   /** Repeats a command if its source failed before it answered. */

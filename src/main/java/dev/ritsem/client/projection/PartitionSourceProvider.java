@@ -58,10 +58,9 @@ public final class PartitionSourceProvider<K, V>
         .get()
         .thenApply(
             last -> last.map(offset -> StartAt.offset(offset + 1)).orElse(StartAt.earliest()))
-        .thenApply(
-            start ->
-                Consumer.plainSource(settings, subscription.startingAt(start))
-                    .mapMaterializedValue(control -> NotUsed.getInstance()));
+        .thenApply(start ->
+            Consumer.plainSource(settings, subscription.startingAt(start))
+                .mapMaterializedValue(control -> NotUsed.getInstance()));
   }
 
   /** Returns the record's offset. */

@@ -126,15 +126,14 @@ public final class SchemaRegistry {
         .run("requests", () -> CompletableFuture.supplyAsync(() -> attempt(lookup), threads))
         .toCompletableFuture()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            failure -> {
-              Throwable cause = CompletionCause.of(failure);
-              String reason =
-                  cause instanceof TimeoutException
-                      ? "no response from the schema registry within " + timeout.toMillis() + " ms"
-                      : cause.getMessage();
-              throw new SchemaRegistryException("Cannot " + what + ": " + reason, cause);
-            });
+        .exceptionally(failure -> {
+          Throwable cause = CompletionCause.of(failure);
+          String reason =
+              cause instanceof TimeoutException
+                  ? "no response from the schema registry within " + timeout.toMillis() + " ms"
+                  : cause.getMessage();
+          throw new SchemaRegistryException("Cannot " + what + ": " + reason, cause);
+        });
   }
 
   private static <V> V attempt(Lookup<V> lookup) {

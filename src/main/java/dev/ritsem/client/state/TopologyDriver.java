@@ -153,11 +153,10 @@ public final class TopologyDriver {
     LogRecord appended = record.at(log.size());
     log.add(appended);
     if (topics.inputs().contains(record.topic())) {
-      withSchemas(
-          () -> {
-            time.add(record.topic(), appended, nowMs);
-            return appended;
-          });
+      withSchemas(() -> {
+        time.add(record.topic(), appended, nowMs);
+        return appended;
+      });
     }
     Store table = globalTables.get(record.topic());
     if (table != null) {

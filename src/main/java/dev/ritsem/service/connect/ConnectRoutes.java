@@ -54,10 +54,9 @@ public final class ConnectRoutes {
     // Otherwise the console's page would be there.
     add(
         HttpRoute.get(prefix + "/{path*}", "Returns 404 for unknown paths.")
-            .answer(
-                call -> {
-                  throw HttpException.notFound(prefix + "/" + call.part("path"));
-                }));
+            .answer(call -> {
+              throw HttpException.notFound(prefix + "/" + call.part("path"));
+            }));
     state("/", "Returns the Kafka Connect version.");
     state("/health", "Checks the worker's health.");
     add(

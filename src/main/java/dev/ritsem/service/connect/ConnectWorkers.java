@@ -109,28 +109,27 @@ final class ConnectWorkers {
     return new OneShotHttp(limit, RESPONSE_BYTES_MAX, held::add)
         .send(new Outgoing(method.name(), url, headers, ByteBuffer.wrap(body)))
         .thenApply(ConnectWorkers::document)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = CompletionCause.of(failure);
-              if (cause instanceof ConnectException) {
-                // The worker has not got the request.
-                return send(workers, index + 1, method, path, body, held);
-              }
-              if (cause instanceof HttpException noMemory) {
-                // Its status promises that the request has had no effect.
-                throw method == HttpMethod.GET
-                    ? noMemory
-                    : new HttpException(
-                        UNAVAILABLE,
-                        "This node has no memory for the response of the Kafka Connect worker. The request may have been applied.");
-              }
-              log.warn(
-                  "Request to Kafka Connect at %s failed: %s".formatted(workers.get(index), cause));
-              return CompletableFuture.failedFuture(
-                  new HttpException(
-                      UNAVAILABLE,
-                      "The Kafka Connect worker did not respond. The request may have been applied."));
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = CompletionCause.of(failure);
+          if (cause instanceof ConnectException) {
+            // The worker has not got the request.
+            return send(workers, index + 1, method, path, body, held);
+          }
+          if (cause instanceof HttpException noMemory) {
+            // Its status promises that the request has had no effect.
+            throw method == HttpMethod.GET
+                ? noMemory
+                : new HttpException(
+                    UNAVAILABLE,
+                    "This node has no memory for the response of the Kafka Connect worker. The request may have been applied.");
+          }
+          log.warn(
+              "Request to Kafka Connect at %s failed: %s".formatted(workers.get(index), cause));
+          return CompletableFuture.failedFuture(
+              new HttpException(
+                  UNAVAILABLE,
+                  "The Kafka Connect worker did not respond. The request may have been applied."));
+        });
   }
 
   /** The type is always JSON, so that no page comes from another server. */

@@ -59,11 +59,10 @@ public final class ClusterHistory {
   private CompletionStage<Void> sample(ClusterState state) {
     return monitor
         .endOffsets(state)
-        .thenCompose(
-            ends -> {
-              rates = rates.next(state, ends, clock);
-              return monitor.groupLags(state, ends);
-            })
+        .thenCompose(ends -> {
+          rates = rates.next(state, ends, clock);
+          return monitor.groupLags(state, ends);
+        })
         .thenAccept(lags -> samples.add(values(rates.total(), lags.groups())));
   }
 

@@ -72,23 +72,21 @@ final class ClusterReadings {
             known ->
                 monitor
                     .endOffsets(known)
-                    .thenApply(
-                        ends -> {
-                          lastRates = lastRates.next(known, ends, clock);
-                          return lastRates;
-                        }),
+                    .thenApply(ends -> {
+                      lastRates = lastRates.next(known, ends, clock);
+                      return lastRates;
+                    }),
             RATES_AGE);
     this.clients =
         refreshed(
             known ->
                 monitor
                     .clients(known)
-                    .thenApply(
-                        found -> {
-                          hasClientRates = !lastTraffic.readings().isEmpty();
-                          lastTraffic = lastTraffic.next(found, clock);
-                          return lastTraffic;
-                        }),
+                    .thenApply(found -> {
+                      hasClientRates = !lastTraffic.readings().isEmpty();
+                      lastTraffic = lastTraffic.next(found, clock);
+                      return lastTraffic;
+                    }),
             RATES_AGE);
     this.consoles =
         refreshed(

@@ -84,18 +84,16 @@ final class ClusterViews {
         .thenCombine(
             call.after(readings.groups.get()), (known, lags) -> requireSeries(call, known, lags))
         .thenCompose(known -> monitor.consoles(known, call.part("series"), call.owner()))
-        .thenApply(
-            reports -> {
-              TreeMap<Long, Double> merged = new TreeMap<>();
-              reports.values().forEach(report -> report.samples().forEach(merged::putIfAbsent));
-              return merged.isEmpty()
-                  ? List.of()
-                  : LongStream.rangeClosed(merged.firstKey(), merged.lastKey())
-                      .mapToObj(
-                          minute ->
-                              new Point(minute * RecentSamples.INTERVAL_MS, merged.get(minute)))
-                      .toList();
-            });
+        .thenApply(reports -> {
+          TreeMap<Long, Double> merged = new TreeMap<>();
+          reports.values().forEach(report -> report.samples().forEach(merged::putIfAbsent));
+          return merged.isEmpty()
+              ? List.of()
+              : LongStream.rangeClosed(merged.firstKey(), merged.lastKey())
+                  .mapToObj(
+                      minute -> new Point(minute * RecentSamples.INTERVAL_MS, merged.get(minute)))
+                  .toList();
+        });
   }
 
   /** Charts of the whole cluster and of whole groups are for those who may see all of that. */
@@ -133,15 +131,13 @@ final class ClusterViews {
   CompletionStage<PartitionsView> partitions(HttpCall call) {
     return readings
         .visibleState(call)
-        .thenCompose(
-            known ->
-                call.after(readings.disks(known))
-                    .thenApply(
-                        disks -> {
-                          Page<PartitionReport> page =
-                              Page.of(call, PartitionReport.of(known, call.part("name"), disks));
-                          return new PartitionsView(page.total(), page.rows(), doubt(known));
-                        }));
+        .thenCompose(known ->
+            call.after(readings.disks(known))
+                .thenApply(disks -> {
+                  Page<PartitionReport> page =
+                      Page.of(call, PartitionReport.of(known, call.part("name"), disks));
+                  return new PartitionsView(page.total(), page.rows(), doubt(known));
+                }));
   }
 
   /**
@@ -166,18 +162,17 @@ final class ClusterViews {
               default -> client -> -client.bytesPerSecond();
             });
     return call.after(readings.clients.get())
-        .thenApply(
-            traffic -> {
-              Page<ClientTraffic.Client> page =
-                  Page.of(
-                      call,
-                      traffic.clients().stream()
-                          .filter(one -> search.isIn(one.toString()))
-                          .sorted(Comparator.comparing(ClusterViews::isBroker).thenComparing(order))
-                          .toList());
-              return new ClientsView(
-                  page.total(), page.rows(), traffic.missing(), readings.hasClientRates);
-            });
+        .thenApply(traffic -> {
+          Page<ClientTraffic.Client> page =
+              Page.of(
+                  call,
+                  traffic.clients().stream()
+                      .filter(one -> search.isIn(one.toString()))
+                      .sorted(Comparator.comparing(ClusterViews::isBroker).thenComparing(order))
+                      .toList());
+          return new ClientsView(
+              page.total(), page.rows(), traffic.missing(), readings.hasClientRates);
+        });
   }
 
   /** Brokers are listed last, because replication would otherwise dominate the list. */
@@ -189,16 +184,14 @@ final class ClusterViews {
   CompletionStage<List<SearchResult>> find(HttpCall call) {
     return readings
         .visibleState(call)
-        .thenApply(
-            known -> {
-              GroupLags lags =
-                  VisibleParts.of(call, readings.groups.latest().orElse(GroupLags.NONE));
-              List<String> groups = lags.groups().stream().map(GroupLag::group).toList();
-              return Stream.concat(
-                      SearchResult.find(known, groups, call.parameter("q").orElse("")).stream()
-                          .limit(Page.ROWS),
-                      lags.missing().isEmpty() ? Stream.empty() : Stream.of(GROUPS_MISSING))
-                  .toList();
-            });
+        .thenApply(known -> {
+          GroupLags lags = VisibleParts.of(call, readings.groups.latest().orElse(GroupLags.NONE));
+          List<String> groups = lags.groups().stream().map(GroupLag::group).toList();
+          return Stream.concat(
+                  SearchResult.find(known, groups, call.parameter("q").orElse("")).stream()
+                      .limit(Page.ROWS),
+                  lags.missing().isEmpty() ? Stream.empty() : Stream.of(GROUPS_MISSING))
+              .toList();
+        });
   }
 }

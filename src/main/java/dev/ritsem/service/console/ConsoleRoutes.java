@@ -77,11 +77,10 @@ public final class ConsoleRoutes {
         // The pages hold nothing of the cluster: they have the login.
         HttpRoute.get("/{file*}", "Serves the console.").forEveryone().answer(ConsoleFiles::serve),
         HttpRoute.get("/api/me", "Returns the current user and the responding node.")
-            .answer(
-                call -> {
-                  views.prepare();
-                  return HttpReply.json(Me.of(call, self, clusterId.get()));
-                }),
+            .answer(call -> {
+              views.prepare();
+              return HttpReply.json(Me.of(call, self, clusterId.get()));
+            }),
         HttpRoute.get("/api/nodes", "Returns the nodes and the addresses of their consoles.")
             .live(views::nodes),
         HttpRoute.get("/api/probe.js", "Returns the script that finds responding nodes.")
@@ -159,20 +158,17 @@ public final class ConsoleRoutes {
   private static CompletionStage<BalanceView> plan(ClusterMonitor monitor, boolean allNodes) {
     return monitor
         .state()
-        .thenCompose(
-            state ->
-                monitor.balancerPlan(
-                    state, allNodes ? new BalancerCommand(Command.START, List.of()) : null))
+        .thenCompose(state ->
+            monitor.balancerPlan(
+                state, allNodes ? new BalancerCommand(Command.START, List.of()) : null))
         .thenApply(BalanceView::of);
   }
 
   private static CompletionStage<HttpReply> probe(HttpCall call, ClusterViews views) {
     return views
         .nodes(call)
-        .thenApply(
-            nodes ->
-                ConsoleFiles.probe(
-                    nodes.others().stream().map(OtherConsoles.Console::url).toList()));
+        .thenApply(nodes ->
+            ConsoleFiles.probe(nodes.others().stream().map(OtherConsoles.Console::url).toList()));
   }
 
   /**
@@ -202,15 +198,11 @@ public final class ConsoleRoutes {
             call,
             changes.stream()
                 .flatMap(change -> shown(call.access(), change))
-                .filter(
-                    change ->
-                        search.isIn(
-                            "%s %s %s %s"
-                                .formatted(
-                                    change.kind(),
-                                    change.subject(),
-                                    change.text(),
-                                    change.client())))
+                .filter(change ->
+                    search.isIn(
+                        "%s %s %s %s"
+                            .formatted(
+                                change.kind(), change.subject(), change.text(), change.client())))
                 .toList()));
   }
 

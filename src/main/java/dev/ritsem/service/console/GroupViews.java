@@ -59,21 +59,20 @@ final class GroupViews {
           default -> GroupLag.BY_AGE;
         };
     return call.after(readings.groups.get())
-        .thenApply(
-            all -> {
-              Page<GroupLag> page =
-                  Page.of(
-                      call,
-                      all.groups().stream()
-                          .filter(group -> search.isIn(group.group()))
-                          .flatMap(VisibleParts.groups(call))
-                          .sorted(order)
-                          .toList());
-              return new GroupsView(
-                  page.total(),
-                  page.rows().stream().map(GroupRow::of).toList(),
-                  VisibleParts.missing(call, all));
-            });
+        .thenApply(all -> {
+          Page<GroupLag> page =
+              Page.of(
+                  call,
+                  all.groups().stream()
+                      .filter(group -> search.isIn(group.group()))
+                      .flatMap(VisibleParts.groups(call))
+                      .sorted(order)
+                      .toList());
+          return new GroupsView(
+              page.total(),
+              page.rows().stream().map(GroupRow::of).toList(),
+              VisibleParts.missing(call, all));
+        });
   }
 
   CompletionStage<GroupLag> one(HttpCall call) {

@@ -64,16 +64,14 @@ final class HealthPage {
     CompletionStage<Connectors> connected =
         call.after(ClusterReadings.soon(readings.connectors, Connectors.NONE));
     return call.after(readings.state.get())
-        .thenCompose(
-            whole ->
-                call.after(readings.disks(whole))
-                    // They are read less often than the topics.
-                    .thenApply(disks -> disks.of(whole.topics().keySet()))
-                    .thenCombine(
-                        lags,
-                        (disks, all) ->
-                            health(
-                                VisibleParts.of(call, whole), disks, VisibleParts.of(call, all))))
+        .thenCompose(whole ->
+            call.after(readings.disks(whole))
+                // They are read less often than the topics.
+                .thenApply(disks -> disks.of(whole.topics().keySet()))
+                .thenCombine(
+                    lags,
+                    (disks, all) ->
+                        health(VisibleParts.of(call, whole), disks, VisibleParts.of(call, all))))
         .thenCombine(connected, HealthView::with)
         .thenCombine(
             call.after(readings.balancer.get()),
@@ -85,10 +83,9 @@ final class HealthPage {
         known.clusterId(),
         HealthRules.of(known, disks, lags),
         disks.known().stream()
-            .map(
-                one ->
-                    new Disk(
-                        one.broker(), one.path(), one.failed(), one.usableBytes(), one.usedBytes()))
+            .map(one ->
+                new Disk(
+                    one.broker(), one.path(), one.failed(), one.usableBytes(), one.usedBytes()))
             .sorted(Comparator.comparingInt(Disk::node).thenComparing(Disk::path))
             .toList(),
         disks.missing(),

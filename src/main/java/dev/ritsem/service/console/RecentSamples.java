@@ -61,13 +61,12 @@ final class RecentSamples {
     minutes[place] = minute;
     series.values().forEach(all -> all[place] = Float.NaN);
     series.values().removeIf(all -> !hasRecent(all, minute));
-    values.forEach(
-        (name, value) -> {
-          if (series.containsKey(name)
-              || (series.size() < SERIES_MAX && name.length() <= NAME_CHARACTERS_MAX)) {
-            series.computeIfAbsent(name, added -> unknown())[place] = value.floatValue();
-          }
-        });
+    values.forEach((name, value) -> {
+      if (series.containsKey(name)
+          || (series.size() < SERIES_MAX && name.length() <= NAME_CHARACTERS_MAX)) {
+        series.computeIfAbsent(name, added -> unknown())[place] = value.floatValue();
+      }
+    });
   }
 
   private static float[] unknown() {

@@ -160,26 +160,24 @@ final class RecordStream {
     // A step can outlast the connection, so the search must not keep the call.
     RequestAccess access = call.access();
     SearchTime time = new SearchTime(records.threadsOf(access.account()), clock);
-    return new HttpReply.Events(
-        stream ->
-            new RecordStream(
-                    () -> access.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
-                    stateFor(call, cluster)
-                        .thenApply(
-                            state ->
-                                records.pager(
-                                    access.account(),
-                                    state,
-                                    query,
-                                    schemas.apply(access),
-                                    timersOf(stream),
-                                    time)),
-                    stream,
-                    clock,
-                    time,
-                    searches,
-                    call.owner())
-                .begin());
+    return new HttpReply.Events(stream ->
+        new RecordStream(
+                () -> access.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
+                stateFor(call, cluster)
+                    .thenApply(state ->
+                        records.pager(
+                            access.account(),
+                            state,
+                            query,
+                            schemas.apply(access),
+                            timersOf(stream),
+                            time)),
+                stream,
+                clock,
+                time,
+                searches,
+                call.owner())
+            .begin());
   }
 
   /** The reading keeps a search that waits for it, also after its client has left. */

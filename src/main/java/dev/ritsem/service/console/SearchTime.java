@@ -25,15 +25,14 @@ final class SearchTime implements Executor {
   @Override
   public void execute(Runnable task) {
     change(1, 0);
-    threads.execute(
-        () -> {
-          change(-1, 1);
-          try {
-            task.run();
-          } finally {
-            change(0, -1);
-          }
-        });
+    threads.execute(() -> {
+      change(-1, 1);
+      try {
+        task.run();
+      } finally {
+        change(0, -1);
+      }
+    });
   }
 
   /** The time since the search began, without its waits for a thread. */
@@ -42,15 +41,14 @@ final class SearchTime implements Executor {
   }
 
   private Count change(int moreQueued, int moreRunning) {
-    return count.updateAndGet(
-        last -> {
-          long now = clock.nanoTime();
-          boolean onlyWaited = last.queued() > 0 && last.running() == 0;
-          return new Count(
-              last.queued() + moreQueued,
-              last.running() + moreRunning,
-              last.nanos() + (onlyWaited ? 0 : now - last.untilNanos()),
-              now);
-        });
+    return count.updateAndGet(last -> {
+      long now = clock.nanoTime();
+      boolean onlyWaited = last.queued() > 0 && last.running() == 0;
+      return new Count(
+          last.queued() + moreQueued,
+          last.running() + moreRunning,
+          last.nanos() + (onlyWaited ? 0 : now - last.untilNanos()),
+          now);
+    });
   }
 }

@@ -81,37 +81,35 @@ final class TopicViews {
         };
     return readings
         .visibleState(call)
-        .thenApply(
-            known -> {
-              TopicRates traffic = readings.rates.latest().orElse(TopicRates.NONE);
-              Map<String, Size> sizes = sizes(call);
-              List<Topic> found =
-                  known.topics().values().stream()
-                      .filter(topic -> internal || !SystemTopics.isManagedByBrokers(topic.name()))
-                      .filter(topic -> search.isIn(topic.name()))
-                      .toList();
-              if (order == null) {
-                // They are in order of their names: only the shown ones need their values.
-                Page<Topic> page = Page.of(call, found);
-                return new Page<>(
-                    page.total(),
-                    page.rows().stream().map(topic -> row(topic, traffic, sizes)).toList());
-              }
-              return Page.of(
-                  call,
-                  found.stream()
-                      .map(topic -> row(topic, traffic, sizes))
-                      .sorted(order.thenComparing(TopicRow::name))
-                      .toList());
-            });
+        .thenApply(known -> {
+          TopicRates traffic = readings.rates.latest().orElse(TopicRates.NONE);
+          Map<String, Size> sizes = sizes(call);
+          List<Topic> found =
+              known.topics().values().stream()
+                  .filter(topic -> internal || !SystemTopics.isManagedByBrokers(topic.name()))
+                  .filter(topic -> search.isIn(topic.name()))
+                  .toList();
+          if (order == null) {
+            // They are in order of their names: only the shown ones need their values.
+            Page<Topic> page = Page.of(call, found);
+            return new Page<>(
+                page.total(),
+                page.rows().stream().map(topic -> row(topic, traffic, sizes)).toList());
+          }
+          return Page.of(
+              call,
+              found.stream()
+                  .map(topic -> row(topic, traffic, sizes))
+                  .sorted(order.thenComparing(TopicRow::name))
+                  .toList());
+        });
   }
 
   private static Comparator<TopicRow> descending(Function<TopicRow, @Nullable Number> value) {
-    return Comparator.comparingDouble(
-        row -> {
-          Number number = value.apply(row);
-          return number == null ? 0 : -number.doubleValue();
-        });
+    return Comparator.comparingDouble(row -> {
+      Number number = value.apply(row);
+      return number == null ? 0 : -number.doubleValue();
+    });
   }
 
   private static TopicRow row(Topic topic, TopicRates traffic, Map<String, Size> sizes) {
@@ -147,16 +145,13 @@ final class TopicViews {
       for (LogDirectory directory : latest) {
         directory
             .partitions()
-            .forEach(
-                (partition, bytes) ->
-                    byTopic.merge(partition.topic(), new Size(bytes, 1, 0), Size::and));
+            .forEach((partition, bytes) ->
+                byTopic.merge(partition.topic(), new Size(bytes, 1, 0), Size::and));
         directory
             .details()
             .copies()
-            .forEach(
-                (partition, copy) ->
-                    byTopic.merge(
-                        partition.topic(), new Size(0, 0, copy.copiedBytes()), Size::and));
+            .forEach((partition, copy) ->
+                byTopic.merge(partition.topic(), new Size(0, 0, copy.copiedBytes()), Size::and));
       }
       known = new Sizes(latest, byTopic);
       sizes = known;
@@ -186,33 +181,29 @@ final class TopicViews {
   CompletionStage<TopicView> one(HttpCall call) {
     return readings
         .visibleState(call)
-        .thenApply(
-            known -> {
-              Topic topic = known.topics().get(call.part("topic"));
-              if (topic == null) {
-                throw HttpException.notFound("topic " + call.part("topic"));
-              }
-              TopicRates traffic = readings.rates.latest().orElse(TopicRates.NONE);
-              GroupLags lags = readings.groups.latest().orElse(ClusterReadings.UNKNOWN_GROUPS);
-              return new TopicView(
-                  row(topic, traffic, sizes(call)),
-                  topic.minIsr(),
-                  topic.partitions().stream()
-                      .limit(Page.ROWS_MAX)
-                      .map(
-                          one ->
-                              new PartitionRow(
-                                  one.index(),
-                                  one.leader(),
-                                  one.replicas(),
-                                  one.isr(),
-                                  traffic
-                                      .ends()
-                                      .get(new TopicPartition(topic.name(), one.index()))))
-                      .toList(),
-                  readers(topic.name(), VisibleParts.of(call, lags)),
-                  missingReaders(call, lags));
-            });
+        .thenApply(known -> {
+          Topic topic = known.topics().get(call.part("topic"));
+          if (topic == null) {
+            throw HttpException.notFound("topic " + call.part("topic"));
+          }
+          TopicRates traffic = readings.rates.latest().orElse(TopicRates.NONE);
+          GroupLags lags = readings.groups.latest().orElse(ClusterReadings.UNKNOWN_GROUPS);
+          return new TopicView(
+              row(topic, traffic, sizes(call)),
+              topic.minIsr(),
+              topic.partitions().stream()
+                  .limit(Page.ROWS_MAX)
+                  .map(one ->
+                      new PartitionRow(
+                          one.index(),
+                          one.leader(),
+                          one.replicas(),
+                          one.isr(),
+                          traffic.ends().get(new TopicPartition(topic.name(), one.index()))))
+                  .toList(),
+              readers(topic.name(), VisibleParts.of(call, lags)),
+              missingReaders(call, lags));
+        });
   }
 
   /** Why the user may not know all groups that read a topic, whatever the hidden ones read. */
@@ -232,15 +223,14 @@ final class TopicViews {
 
   private static List<Reader> readers(String topic, GroupLags groups) {
     return groups.groups().stream()
-        .flatMap(
-            group -> {
-              List<PartitionLag> own =
-                  group.partitions().stream().filter(one -> one.topic().equals(topic)).toList();
-              return own.isEmpty()
-                  ? Stream.empty()
-                  : Stream.of(
-                      new Reader(group.group(), group.state(), GroupLag.sum(own), group.seconds()));
-            })
+        .flatMap(group -> {
+          List<PartitionLag> own =
+              group.partitions().stream().filter(one -> one.topic().equals(topic)).toList();
+          return own.isEmpty()
+              ? Stream.empty()
+              : Stream.of(
+                  new Reader(group.group(), group.state(), GroupLag.sum(own), group.seconds()));
+        })
         .limit(Page.ROWS_MAX)
         .toList();
   }

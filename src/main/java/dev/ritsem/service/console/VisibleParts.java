@@ -45,14 +45,13 @@ final class VisibleParts {
     return all.groups().stream()
         .filter(group -> group.group().equals(name) && mayDescribe(call, group))
         .findFirst()
-        .orElseThrow(
-            () ->
-                all.missing().isEmpty()
-                    ? HttpException.notFound(subject)
-                    : new HttpException(
-                        HttpURLConnection.HTTP_UNAVAILABLE,
-                        "%s may exist, but the console could not list the groups of %s"
-                            .formatted(subject, String.join("; ", missing(call, all)))));
+        .orElseThrow(() ->
+            all.missing().isEmpty()
+                ? HttpException.notFound(subject)
+                : new HttpException(
+                    HttpURLConnection.HTTP_UNAVAILABLE,
+                    "%s may exist, but the console could not list the groups of %s"
+                        .formatted(subject, String.join("; ", missing(call, all)))));
   }
 
   /**
@@ -75,9 +74,8 @@ final class VisibleParts {
     return BalanceReport.of(
         all.status(),
         all.plan().obstacles().stream()
-            .filter(
-                hot ->
-                    mayDescribe(call, hot.subject().substring(0, hot.subject().lastIndexOf('-'))))
+            .filter(hot ->
+                mayDescribe(call, hot.subject().substring(0, hot.subject().lastIndexOf('-'))))
             .toList());
   }
 

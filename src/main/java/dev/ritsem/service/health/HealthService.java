@@ -34,11 +34,10 @@ public final class HealthService implements Service {
     return List.of(
         HttpRoute.get("/health/live", "Checks liveness. Returns 503 if the node needs a restart.")
             .forEveryone()
-            .answerLater(
-                call ->
-                    probes
-                        .livenessFailures()
-                        .thenApply(reasons -> reply("live", "restart it", reasons))),
+            .answerLater(call ->
+                probes
+                    .livenessFailures()
+                    .thenApply(reasons -> reply("live", "restart it", reasons))),
         HttpRoute.get(
                 "/health/ready", "Checks readiness. Returns 503 if clients should avoid the node.")
             .forEveryone()

@@ -38,12 +38,11 @@ record ClusterRoutes(ServiceContext node) {
   List<HttpRoute> below(String prefix) {
     return List.of(
         HttpRoute.get(prefix + CLUSTERS, "Lists this node's cluster as the only entry.")
-            .answer(
-                call ->
-                    Entities.list(
-                        "KafkaCluster",
-                        PublicUrl.of(call, prefix + CLUSTERS),
-                        List.of(cluster(call, prefix)))),
+            .answer(call ->
+                Entities.list(
+                    "KafkaCluster",
+                    PublicUrl.of(call, prefix + CLUSTERS),
+                    List.of(cluster(call, prefix)))),
         HttpRoute.get(prefix + CLUSTER, "Returns the cluster.")
             .answer(call -> HttpReply.json(cluster(checked(call), prefix))),
         HttpRoute.get(prefix + CLUSTER + "/topics", "Lists the topics that you can describe.")
@@ -52,12 +51,10 @@ record ClusterRoutes(ServiceContext node) {
                 HttpMethod.POST, prefix + CLUSTER + "/topics", "Creates a topic.", BODY_BYTES_MAX)
             .answerLater(call -> create(checked(call), prefix)),
         HttpRoute.get(prefix + TOPIC, "Returns a topic.")
-            .answerLater(
-                call ->
-                    topic(checked(call))
-                        .thenApply(
-                            found ->
-                                HttpReply.json(describe(url(call, prefix), TopicForm.of(found))))),
+            .answerLater(call ->
+                topic(checked(call))
+                    .thenApply(
+                        found -> HttpReply.json(describe(url(call, prefix), TopicForm.of(found))))),
         HttpRoute.change(HttpMethod.DELETE, prefix + TOPIC, "Deletes a topic.", 0)
             .answerLater(call -> delete(checked(call))),
         HttpRoute.get(prefix + TOPIC + "/partitions", "Lists a topic's partitions.")
@@ -176,13 +173,12 @@ record ClusterRoutes(ServiceContext node) {
     PublicUrl cluster = url(call, prefix);
     return new ClusterTopics(node.adminOf(call.access(), RestService.CLIENT_ID))
         .describeAll()
-        .thenApply(
-            topics ->
-                Entities.list(
-                    "KafkaTopic",
-                    cluster.with("topics"),
-                    topics,
-                    topic -> describe(cluster, TopicForm.of(topic))));
+        .thenApply(topics ->
+            Entities.list(
+                "KafkaTopic",
+                cluster.with("topics"),
+                topics,
+                topic -> describe(cluster, TopicForm.of(topic))));
   }
 
   private CompletionStage<HttpReply> create(HttpCall call, String prefix) {
@@ -202,22 +198,17 @@ record ClusterRoutes(ServiceContext node) {
     Admin admin = admin(call);
     return admin
         .validateTopic(wanted)
-        .thenCompose(
-            topic ->
-                validatesOnly
-                    ? CompletableFuture.completedFuture(topic)
-                    : admin.createTopic(wanted).thenApply(created -> topic))
-        .thenApply(
-            topic ->
-                HttpReply.json(
-                    CREATED,
-                    describe(
-                        url(call, prefix),
-                        new TopicForm(
-                            topic.name(),
-                            false,
-                            topic.numPartitions(),
-                            topic.replicationFactor()))));
+        .thenCompose(topic ->
+            validatesOnly
+                ? CompletableFuture.completedFuture(topic)
+                : admin.createTopic(wanted).thenApply(created -> topic))
+        .thenApply(topic ->
+            HttpReply.json(
+                CREATED,
+                describe(
+                    url(call, prefix),
+                    new TopicForm(
+                        topic.name(), false, topic.numPartitions(), topic.replicationFactor()))));
   }
 
   private CompletionStage<HttpReply> delete(HttpCall call) {

@@ -28,36 +28,31 @@ record ConfigRoutes(ClusterRoutes cluster) {
   List<HttpRoute> below(String prefix) {
     return List.of(
         HttpRoute.get(prefix + CONFIGS, "Lists a topic's configs.")
-            .answerLater(
-                call ->
-                    configs(cluster.checked(call), prefix, null)
-                        .thenApply(
-                            all -> Entities.list("KafkaTopicConfig", url(call, prefix), all))),
+            .answerLater(call ->
+                configs(cluster.checked(call), prefix, null)
+                    .thenApply(all -> Entities.list("KafkaTopicConfig", url(call, prefix), all))),
         HttpRoute.get(prefix + CONFIGS + "/{name}", "Returns a topic config.")
-            .answerLater(
-                call ->
-                    configs(cluster.checked(call), prefix, call.part("name"))
-                        .thenApply(ConfigRoutes::only)),
+            .answerLater(call ->
+                configs(cluster.checked(call), prefix, call.part("name"))
+                    .thenApply(ConfigRoutes::only)),
         HttpRoute.change(
                 HttpMethod.PUT,
                 prefix + CONFIGS + "/{name}",
                 "Sets a topic config.",
                 BODY_BYTES_MAX)
-            .answerLater(
-                call ->
-                    alter(
-                        cluster.checked(call),
-                        List.of(change(call.part("name"), OpType.SET, call.json().path("value"))))),
+            .answerLater(call ->
+                alter(
+                    cluster.checked(call),
+                    List.of(change(call.part("name"), OpType.SET, call.json().path("value"))))),
         HttpRoute.change(
                 HttpMethod.DELETE,
                 prefix + CONFIGS + "/{name}",
                 "Resets a topic config to its default.",
                 0)
-            .answerLater(
-                call ->
-                    alter(
-                        cluster.checked(call),
-                        List.of(change(call.part("name"), OpType.DELETE, NullNode.instance)))),
+            .answerLater(call ->
+                alter(
+                    cluster.checked(call),
+                    List.of(change(call.part("name"), OpType.DELETE, NullNode.instance)))),
         HttpRoute.change(
                 HttpMethod.POST,
                 prefix + CONFIGS + ":alter",
@@ -80,29 +75,26 @@ record ConfigRoutes(ClusterRoutes cluster) {
   /** The values of all settings of a topic; those of secret ones are missing. */
   CompletionStage<Map<String, String>> values(HttpCall call) {
     return describe(call, null)
-        .thenApply(
-            configs -> {
-              Map<String, String> values = new TreeMap<>();
-              configs.stream()
-                  .filter(config -> config.value() != null)
-                  .forEach(config -> values.put(config.name(), config.value()));
-              return values;
-            });
+        .thenApply(configs -> {
+          Map<String, String> values = new TreeMap<>();
+          configs.stream()
+              .filter(config -> config.value() != null)
+              .forEach(config -> values.put(config.name(), config.value()));
+          return values;
+        });
   }
 
   private CompletionStage<List<Map<String, Object>>> configs(
       HttpCall call, String prefix, @Nullable String name) {
     return describe(call, name)
-        .thenApply(
-            configs ->
-                configs.stream()
-                    .map(
-                        config ->
-                            Entities.one(
-                                "KafkaTopicConfig",
-                                url(call, prefix).with(config.name()),
-                                fields(call, config)))
-                    .toList());
+        .thenApply(configs ->
+            configs.stream()
+                .map(config ->
+                    Entities.one(
+                        "KafkaTopicConfig",
+                        url(call, prefix).with(config.name()),
+                        fields(call, config)))
+                .toList());
   }
 
   private Map<String, Object> fields(HttpCall call, ConfigEntry config) {
@@ -148,12 +140,11 @@ record ConfigRoutes(ClusterRoutes cluster) {
     return cluster
         .admin(call)
         .describeConfig(topic(call))
-        .thenApply(
-            config ->
-                config.entries().stream()
-                    .filter(entry -> name == null || entry.name().equals(name))
-                    .sorted(Comparator.comparing(ConfigEntry::name))
-                    .toList());
+        .thenApply(config ->
+            config.entries().stream()
+                .filter(entry -> name == null || entry.name().equals(name))
+                .sorted(Comparator.comparing(ConfigEntry::name))
+                .toList());
   }
 
   private CompletionStage<HttpReply> alter(HttpCall call, List<AlterConfigOp> changes) {

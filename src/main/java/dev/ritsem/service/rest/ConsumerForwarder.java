@@ -42,11 +42,10 @@ record ConsumerForwarder(ServiceContext node, BrokerId to, RequestAccess user) {
    */
   CompletionStage<Reply> send(ConsumerCall call, Predicate<Reply> isDelivered) {
     return node.forward(to, ConsumerCall.CALL, call, user)
-        .thenCompose(
-            ticket ->
-                replyFor(ticket)
-                    .whenComplete(
-                        (reply, failure) -> end(ticket, reply != null && isDelivered.test(reply))));
+        .thenCompose(ticket ->
+            replyFor(ticket)
+                .whenComplete(
+                    (reply, failure) -> end(ticket, reply != null && isDelivered.test(reply))));
   }
 
   private CompletionStage<Reply> replyFor(Ticket ticket) {

@@ -96,12 +96,11 @@ final class ConsumerRoutes {
   private List<BrokerId> nodes(ConsumerCall call) {
     return node.metadata().brokers().stream()
         .sorted(
-            Comparator.comparingInt(
-                broker ->
-                    Utils.murmur2(
-                        "%s %s %s"
-                            .formatted(call.group(), call.instance(), broker)
-                            .getBytes(StandardCharsets.UTF_8))))
+            Comparator.comparingInt(broker ->
+                Utils.murmur2(
+                    "%s %s %s"
+                        .formatted(call.group(), call.instance(), broker)
+                        .getBytes(StandardCharsets.UTF_8))))
         .toList();
   }
 
@@ -125,11 +124,10 @@ final class ConsumerRoutes {
   /** Asks one node after the other until one has the consumer. */
   private CompletionStage<Reply> find(List<BrokerId> nodes, ConsumerCall call, HttpCall client) {
     return send(nodes.get(0), call, client)
-        .thenCompose(
-            reply ->
-                lacksConsumer(reply) && nodes.size() > 1
-                    ? find(nodes.subList(1, nodes.size()), call, client)
-                    : CompletableFuture.completedFuture(reply));
+        .thenCompose(reply ->
+            lacksConsumer(reply) && nodes.size() > 1
+                ? find(nodes.subList(1, nodes.size()), call, client)
+                : CompletableFuture.completedFuture(reply));
   }
 
   /** The node that has the consumer can also miss a topic or a partition. */
@@ -154,39 +152,36 @@ final class ConsumerRoutes {
         ConsumerBody.parse(call.text()).name().orElseGet(() -> node.nextUuid().toString());
     ConsumerCall request = callOf(ConsumerOperation.CREATE, call, name);
     return send(nodes(request).get(0), request, call)
-        .thenApply(
-            reply ->
-                reply.status() == OK
-                    ? HttpReply.json(
-                        Map.of(
-                            "instance_id",
-                            name,
-                            "base_uri",
-                            PublicUrl.of(call, prefix)
-                                .with("consumers", call.part("group"), "instances", name)
-                                .text()))
-                    : document(reply, EmbeddedFormat.PLAIN_TYPE));
+        .thenApply(reply ->
+            reply.status() == OK
+                ? HttpReply.json(
+                    Map.of(
+                        "instance_id",
+                        name,
+                        "base_uri",
+                        PublicUrl.of(call, prefix)
+                            .with("consumers", call.part("group"), "instances", name)
+                            .text()))
+                : document(reply, EmbeddedFormat.PLAIN_TYPE));
   }
 
   private CompletionStage<HttpReply> read(HttpCall call) {
     long waitMs = call.number("timeout", WAIT_MS, WAIT_MS_MAX);
     return quotas
         .mayRead(call.access())
-        .thenCompose(
-            may ->
-                readUntil(
-                    callOf(ConsumerOperation.READ, call, call.part("instance")),
-                    call,
-                    node.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs)))
-        .thenApply(
-            reply -> {
-              int unused = quotas.read(call.access(), reply.body().length);
-              return document(
-                  reply,
-                  call.header("Accept")
-                      .filter(type -> type.startsWith(EmbeddedFormat.TYPE_PREFIX))
-                      .orElse(EmbeddedFormat.PLAIN_TYPE));
-            });
+        .thenCompose(may ->
+            readUntil(
+                callOf(ConsumerOperation.READ, call, call.part("instance")),
+                call,
+                node.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs)))
+        .thenApply(reply -> {
+          int unused = quotas.read(call.access(), reply.body().length);
+          return document(
+              reply,
+              call.header("Accept")
+                  .filter(type -> type.startsWith(EmbeddedFormat.TYPE_PREFIX))
+                  .orElse(EmbeddedFormat.PLAIN_TYPE));
+        });
   }
 
   private CompletionStage<Reply> readUntil(ConsumerCall read, HttpCall call, long untilNanos) {

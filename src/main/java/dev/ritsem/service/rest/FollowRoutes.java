@@ -101,21 +101,19 @@ final class FollowRoutes {
     RecordFilter filter = RecordFilter.parse(call.parameter("where").orElse(""));
     long max = call.number("max", Long.MAX_VALUE, Long.MAX_VALUE);
     return position(call, topic)
-        .thenApply(
-            position ->
-                new HttpReply.Events(
-                    stream ->
-                        begin(
-                            call,
-                            stream,
-                            new TopicFollower.Topic(
-                                topic.name(),
-                                topic.id(),
-                                filter,
-                                schemas.apply(call.access()),
-                                call.parameter("cloudevents").isPresent(),
-                                max),
-                            position)));
+        .thenApply(position ->
+            new HttpReply.Events(stream ->
+                begin(
+                    call,
+                    stream,
+                    new TopicFollower.Topic(
+                        topic.name(),
+                        topic.id(),
+                        filter,
+                        schemas.apply(call.access()),
+                        call.parameter("cloudevents").isPresent(),
+                        max),
+                    position)));
   }
 
   private void begin(
@@ -145,12 +143,11 @@ final class FollowRoutes {
             .viaMat(KillSwitches.single(), Keep.right())
             .to(sinkOf(stream))
             .run(system);
-    stream.onClose(
-        () -> {
-          // A step that waits for its turn, or for the quota, keeps the follower on the heap.
-          Callbacks.onComplete(follower.ended(), (done, failure) -> streams.remove(owner));
-          end.abort(new DisconnectException("The client has disconnected."));
-        });
+    stream.onClose(() -> {
+      // A step that waits for its turn, or for the quota, keeps the follower on the heap.
+      Callbacks.onComplete(follower.ended(), (done, failure) -> streams.remove(owner));
+      end.abort(new DisconnectException("The client has disconnected."));
+    });
   }
 
   /**
@@ -169,13 +166,12 @@ final class FollowRoutes {
               return sent;
             })
         .to(
-            Sink.onComplete(
-                result -> {
-                  if (result.isFailure() && !stream.isClosed()) {
-                    sendFault(stream, result.failed().get());
-                  }
-                  stream.end();
-                }));
+            Sink.onComplete(result -> {
+              if (result.isFailure() && !stream.isClosed()) {
+                sendFault(stream, result.failed().get());
+              }
+              stream.end();
+            }));
   }
 
   private static void sendFault(EventStream stream, Throwable fault) {
@@ -199,39 +195,35 @@ final class FollowRoutes {
             .map(partition -> new TopicPartition(topic.name(), partition))
             .toList();
     return find(call.owner(), others, from, LEADER_PAUSES_MAX)
-        .thenApply(
-            offsets -> {
-              SortedMap<Integer, Long> all = new TreeMap<>();
-              partitions.forEach(
-                  partition ->
-                      all.put(
-                          partition,
-                          known.getOrDefault(
-                              partition,
-                              offsets.getOrDefault(
-                                  new TopicPartition(topic.name(), partition), 0L))));
-              return new StreamPosition(all);
-            });
+        .thenApply(offsets -> {
+          SortedMap<Integer, Long> all = new TreeMap<>();
+          partitions.forEach(partition ->
+              all.put(
+                  partition,
+                  known.getOrDefault(
+                      partition,
+                      offsets.getOrDefault(new TopicPartition(topic.name(), partition), 0L))));
+          return new StreamPosition(all);
+        });
   }
 
   /** Waits for leaders, but not for long: a new topic gets them at once. */
   private CompletionStage<Map<TopicPartition, Long>> find(
       String user, List<TopicPartition> partitions, long from, int pausesLeft) {
     return offsets(user, partitions, from)
-        .thenCompose(
-            found -> {
-              if (found.keySet().containsAll(partitions)) {
-                return CompletableFuture.completedFuture(found);
-              }
-              if (pausesLeft == 0) {
-                throw new HttpException(
-                    UNAVAILABLE, "some partitions cannot be read at the moment; try again later");
-              }
-              return Patterns.after(
-                  Duration.ofMillis(LEADER_PAUSE_MS),
-                  system,
-                  () -> find(user, partitions, from, pausesLeft - 1));
-            });
+        .thenCompose(found -> {
+          if (found.keySet().containsAll(partitions)) {
+            return CompletableFuture.completedFuture(found);
+          }
+          if (pausesLeft == 0) {
+            throw new HttpException(
+                UNAVAILABLE, "some partitions cannot be read at the moment; try again later");
+          }
+          return Patterns.after(
+              Duration.ofMillis(LEADER_PAUSE_MS),
+              system,
+              () -> find(user, partitions, from, pausesLeft - 1));
+        });
   }
 
   /** Partitions without a record from this time on begin at their end. */
@@ -248,12 +240,11 @@ final class FollowRoutes {
             (last, found) -> {
               Map<TopicPartition, Long> all = new HashMap<>(last);
               all.keySet().retainAll(found.keySet());
-              found.forEach(
-                  (partition, offset) -> {
-                    if (offset != TopicReader.NONE) {
-                      all.put(partition, offset);
-                    }
-                  });
+              found.forEach((partition, offset) -> {
+                if (offset != TopicReader.NONE) {
+                  all.put(partition, offset);
+                }
+              });
               return all;
             });
   }

@@ -63,18 +63,17 @@ record KeyAppendRoute(ProduceRoutes produce, NodeConnector leaders, ActorSystem<
           EXPECTED + " is required: the key's last sequence number, or 0 for a new key");
     }
     return records(call)
-        .thenCompose(
-            records -> {
-              long stored =
-                  records.stream().mapToLong(record -> key.bytes().length + record.bytes()).sum();
-              int bytes = ProduceRoutes.chargedBytes(call.body().length, stored);
-              int heapBytes =
-                  ProduceRoutes.heapBytes(records, bytes, 1)
-                      + CLIENT_BYTES
-                      + MetadataSize.ofTopic(topic.partitions());
-              return produce.withinLimits(
-                  call, bytes, heapBytes, () -> append(call.owner(), key, expected, records));
-            });
+        .thenCompose(records -> {
+          long stored =
+              records.stream().mapToLong(record -> key.bytes().length + record.bytes()).sum();
+          int bytes = ProduceRoutes.chargedBytes(call.body().length, stored);
+          int heapBytes =
+              ProduceRoutes.heapBytes(records, bytes, 1)
+                  + CLIENT_BYTES
+                  + MetadataSize.ofTopic(topic.partitions());
+          return produce.withinLimits(
+              call, bytes, heapBytes, () -> append(call.owner(), key, expected, records));
+        });
   }
 
   private CompletionStage<List<RecordToWrite>> records(HttpCall call) {
@@ -111,9 +110,8 @@ record KeyAppendRoute(ProduceRoutes produce, NodeConnector leaders, ActorSystem<
               ByteBuffer.wrap(key.bytes()),
               expected,
               records.stream().map(KeyAppendRoute::entry).toList())
-          .handle(
-              (appended, failure) ->
-                  failure == null ? stored(appended) : failed(CompletionCause.of(failure)));
+          .handle((appended, failure) ->
+              failure == null ? stored(appended) : failed(CompletionCause.of(failure)));
     }
   }
 

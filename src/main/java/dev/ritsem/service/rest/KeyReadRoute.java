@@ -64,11 +64,10 @@ record KeyReadRoute(
         () ->
             reader
                 .read(topics.existing(read.topic()), read)
-                .thenApply(
-                    found -> {
-                      int unused = quotas.read(call.access(), reply.storedBytes(found));
-                      return found;
-                    });
+                .thenApply(found -> {
+                  int unused = quotas.read(call.access(), reply.storedBytes(found));
+                  return found;
+                });
     return pending.holding(
         call.owner(),
         READING_BYTES,
@@ -99,11 +98,10 @@ record KeyReadRoute(
     return turns
         .acquireWhenFree(user, PAGES_OF_USER_MAX, threads)
         .thenCompose(acquired -> read.get())
-        .thenCompose(
-            page -> {
-              claim.add(Math.max(0, reply.storedBytes(page) - KeyPageReply.PAGE_BYTES));
-              return reply.of(page, decoders.of(user));
-            })
+        .thenCompose(page -> {
+          claim.add(Math.max(0, reply.storedBytes(page) - KeyPageReply.PAGE_BYTES));
+          return reply.of(page, decoders.of(user));
+        })
         .whenComplete((done, failure) -> turns.release(user, 1));
   }
 

@@ -40,17 +40,12 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
         HttpRoute.get(prefix + GROUPS, "Lists the groups that you can describe.")
             .answerLater(call -> groups(cluster.checked(call), prefix)),
         HttpRoute.get(prefix + GROUPS + "/{group}", "Returns a group and its state.")
-            .answerLater(
-                call ->
-                    group(cluster.checked(call), ClusterMonitor::groupState)
-                        .thenApply(
-                            found ->
-                                HttpReply.json(
-                                    describe(
-                                        call,
-                                        prefix,
-                                        found.group(),
-                                        Map.of("state", found.state()))))),
+            .answerLater(call ->
+                group(cluster.checked(call), ClusterMonitor::groupState)
+                    .thenApply(found ->
+                        HttpReply.json(
+                            describe(
+                                call, prefix, found.group(), Map.of("state", found.state()))))),
         HttpRoute.get(prefix + GROUPS + "/{group}/lags", "Returns a group's lag per partition.")
             .answerLater(call -> lags(cluster.checked(call), prefix)));
   }
@@ -101,11 +96,10 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
         cluster.node().monitorOf(call.access(), RestService.CLIENT_ID, turns.apply(call.owner()));
     return reading
         .apply(ofUser, name)
-        .thenApply(
-            found ->
-                found.groups().stream()
-                    .findFirst()
-                    .orElseThrow(() -> notListed(name, found.missing())));
+        .thenApply(found ->
+            found.groups().stream()
+                .findFirst()
+                .orElseThrow(() -> notListed(name, found.missing())));
   }
 
   private static HttpException notListed(String group, List<String> missing) {
@@ -150,19 +144,16 @@ record LagRoutes(ClusterRoutes cluster, ClusterMonitor monitor, Function<String,
         .reading(
             call.owner(),
             memory -> group(call, (ofUser, name) -> ofUser.groupLag(name, memory::addPartitions)))
-        .thenApply(
-            group ->
-                Entities.list(
-                    "KafkaConsumerLag",
-                    self,
-                    partitions(group).stream()
-                        .filter(
-                            one ->
-                                call.access()
-                                    .allowsQuietly(
-                                        AclOperation.DESCRIBE, ResourceType.TOPIC, one.topic()))
-                        .toList(),
-                    one -> describe(self, group, one)));
+        .thenApply(group ->
+            Entities.list(
+                "KafkaConsumerLag",
+                self,
+                partitions(group).stream()
+                    .filter(one ->
+                        call.access()
+                            .allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, one.topic()))
+                    .toList(),
+                one -> describe(self, group, one)));
   }
 
   private Map<String, Object> describe(PublicUrl lags, GroupLag group, PartitionLag one) {

@@ -75,21 +75,19 @@ final class NewRecords {
   // The futures are keys by their identity.
   @SuppressWarnings("CollectionUndefinedEquality")
   private void wake(Map<TopicPartition, Long> ends) {
-    waiting.forEach(
-        (result, one) -> {
-          Set<TopicPartition> longer = new HashSet<>();
-          one.positions()
-              .forEach(
-                  (partition, position) -> {
-                    if (!ends.getOrDefault(partition, position).equals(position)
-                        || !one.topicId().equals(reader.topicId(partition.topic()))) {
-                      longer.add(partition);
-                    }
-                  });
-          if (!longer.isEmpty() || one.left().isDone()) {
-            waiting.remove(result);
-            result.complete(longer);
-          }
-        });
+    waiting.forEach((result, one) -> {
+      Set<TopicPartition> longer = new HashSet<>();
+      one.positions()
+          .forEach((partition, position) -> {
+            if (!ends.getOrDefault(partition, position).equals(position)
+                || !one.topicId().equals(reader.topicId(partition.topic()))) {
+              longer.add(partition);
+            }
+          });
+      if (!longer.isEmpty() || one.left().isDone()) {
+        waiting.remove(result);
+        result.complete(longer);
+      }
+    });
   }
 }

@@ -27,14 +27,13 @@ record Polling<T>(
     Callbacks.onComplete(
         CompletableFuture.completedFuture(step)
             .thenCompose(Supplier::get)
-            .thenAccept(
-                value -> {
-                  if (isLast.test(value)) {
-                    result.complete(value);
-                  } else {
-                    timers.afterMs(pauseMs.getAsLong(), () -> next(result));
-                  }
-                }),
+            .thenAccept(value -> {
+              if (isLast.test(value)) {
+                result.complete(value);
+              } else {
+                timers.afterMs(pauseMs.getAsLong(), () -> next(result));
+              }
+            }),
         (done, failure) -> {
           if (failure != null) {
             result.completeExceptionally(failure);

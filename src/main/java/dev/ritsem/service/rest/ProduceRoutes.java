@@ -116,22 +116,18 @@ record ProduceRoutes(
   private CompletionStage<HttpReply> writeEncoded(
       HttpCall call, @Nullable Integer partition, SchemaType type) {
     return encodeAll(call, ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition), type)
-        .thenCompose(
-            encoded -> {
-              EncodedRecord first = encoded.get(0);
-              return write(
-                      call,
-                      encoded.stream().map(EncodedRecord::record).toList(),
-                      call.body().length)
-                  .thenApply(
-                      written ->
-                          ProduceReply.of(
-                              OK,
-                              EmbeddedFormat.PLAIN_TYPE,
-                              written,
-                              idOf(first.keySchema()),
-                              idOf(first.valueSchema())));
-            });
+        .thenCompose(encoded -> {
+          EncodedRecord first = encoded.get(0);
+          return write(
+                  call, encoded.stream().map(EncodedRecord::record).toList(), call.body().length)
+              .thenApply(written ->
+                  ProduceReply.of(
+                      OK,
+                      EmbeddedFormat.PLAIN_TYPE,
+                      written,
+                      idOf(first.keySchema()),
+                      idOf(first.valueSchema())));
+        });
   }
 
   /** Applies the schemas that the body names, and fails unless all records match them. */
@@ -139,18 +135,16 @@ record ProduceRoutes(
       HttpCall call, List<RecordToWrite> records, SchemaType type) {
     SchemaFields schemas = SchemaFields.of(call.body(), type);
     return encode(call, records.stream().map(schemas::typed).toList(), call.body().length)
-        .thenApply(
-            encoded -> {
-              encoded.stream()
-                  .map(EncodedRecord::fault)
-                  .filter(Objects::nonNull)
-                  .findFirst()
-                  .ifPresent(
-                      fault -> {
-                        throw fault;
-                      });
-              return encoded;
-            });
+        .thenApply(encoded -> {
+          encoded.stream()
+              .map(EncodedRecord::fault)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .ifPresent(fault -> {
+                throw fault;
+              });
+          return encoded;
+        });
   }
 
   private static @Nullable Integer idOf(EncodedRecord.@Nullable Version schema) {
@@ -230,13 +224,12 @@ record ProduceRoutes(
             call,
             heapBytes(records, bytes, 1),
             () -> topics.toWrite(call.access(), call.part("topic")))
-        .thenCompose(
-            topic ->
-                withinLimits(
-                    call,
-                    bytes,
-                    heapBytes(records, bytes, topic.partitions()),
-                    () -> writer.write(call.owner(), topic, records)));
+        .thenCompose(topic ->
+            withinLimits(
+                call,
+                bytes,
+                heapBytes(records, bytes, topic.partitions()),
+                () -> writer.write(call.owner(), topic, records)));
   }
 
   /**
@@ -273,11 +266,10 @@ record ProduceRoutes(
       HttpCall call, int bytes, int heapBytes, Supplier<CompletionStage<T>> write) {
     return holding(
             call, heapBytes, () -> quotas.mayWrite(call.access()).thenCompose(may -> write.get()))
-        .thenApply(
-            written -> {
-              int unused = quotas.written(call.access(), bytes);
-              return written;
-            });
+        .thenApply(written -> {
+          int unused = quotas.written(call.access(), bytes);
+          return written;
+        });
   }
 
   /** The bytes include the body of the call, which the server has charged already. */

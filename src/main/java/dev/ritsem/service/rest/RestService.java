@@ -45,12 +45,9 @@ public final class RestService implements Service {
     Executor threads = IdleThreads.of("ritsem-rest", THREADS);
     ExecutorService decoding = IdleThreads.of("ritsem-rest-records", THREADS);
     Lazy<RestRoutes> paths =
-        new Lazy<>(
-            () ->
-                new RestRoutes(
-                    node,
-                    threads,
-                    new UserThreads(decoding, THREADS, node.clock()::threadCpuNanos)));
+        new Lazy<>(() ->
+            new RestRoutes(
+                node, threads, new UserThreads(decoding, THREADS, node.clock()::threadCpuNanos)));
     node.serve("records over HTTP", PORT, PREFIX, prefix -> paths.get().below(prefix));
     node.answer(
         ConsumerCall.CALL,

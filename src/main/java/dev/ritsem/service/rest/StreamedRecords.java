@@ -52,14 +52,13 @@ record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
     return produce
         .topics()
         .toWrite(call.access(), call.part("topic"))
-        .thenApply(
-            topic ->
-                new HttpReply.Dialogue(
-                    HttpReply.JSON,
-                    part ->
-                        CompletableFuture.completedFuture(part)
-                            .thenCompose(next -> write(call, objects, next))
-                            .exceptionally(StreamedRecords::refused)));
+        .thenApply(topic ->
+            new HttpReply.Dialogue(
+                HttpReply.JSON,
+                part ->
+                    CompletableFuture.completedFuture(part)
+                        .thenCompose(next -> write(call, objects, next))
+                        .exceptionally(StreamedRecords::refused)));
   }
 
   private CompletionStage<PartReply> write(HttpCall call, ObjectStream objects, BodyPart part) {
@@ -75,11 +74,10 @@ record StreamedRecords(ProduceRoutes produce, ClusterRoutes cluster) {
           new PartReply(ByteBuffer.allocate(0), objects.heldBytes(), isLast));
     }
     // The work goes on if the client leaves, so the limit of connections does not bound it.
-    return call.whilePending(
-            () ->
-                produce
-                    .encode(call, TypedBody.parse(whole), whole.length)
-                    .thenCompose(records -> write(call, records, whole.length)))
+    return call.whilePending(() ->
+            produce
+                .encode(call, TypedBody.parse(whole), whole.length)
+                .thenCompose(records -> write(call, records, whole.length)))
         .thenApply(results -> new PartReply(results, objects.heldBytes(), isLast));
   }
 

@@ -140,9 +140,8 @@ final class TopicFollower {
     Map<TopicPartition, Long> positions = new HashMap<>();
     position
         .offsets()
-        .forEach(
-            (partition, offset) ->
-                positions.put(new TopicPartition(topic.name(), partition), offset));
+        .forEach((partition, offset) ->
+            positions.put(new TopicPartition(topic.name(), partition), offset));
     return positions;
   }
 
@@ -159,11 +158,10 @@ final class TopicFollower {
             Source.unfoldAsync(
                 NotUsed.getInstance(),
                 same -> next().thenApply(events -> events.map(bytes -> Pair.create(same, bytes)))))
-        .watchTermination(
-            (notUsed, end) -> {
-              Callbacks.onComplete(end, (done, failure) -> left.complete(done));
-              return notUsed;
-            });
+        .watchTermination((notUsed, end) -> {
+          Callbacks.onComplete(end, (done, failure) -> left.complete(done));
+          return notUsed;
+        });
   }
 
   /** Completes when the events have ended, and no step or pause keeps this object any more. */
@@ -195,11 +193,10 @@ final class TopicFollower {
     if (open.isEmpty()) {
       return newRecords
           .await(topic.id(), positions(), left)
-          .thenApply(
-              longer -> {
-                open.addAll(longer);
-                return NONE;
-              });
+          .thenApply(longer -> {
+            open.addAll(longer);
+            return NONE;
+          });
     }
     TopicPartition partition = open.iterator().next();
     long offset = position.offsets().getOrDefault(partition.partition(), 0L);

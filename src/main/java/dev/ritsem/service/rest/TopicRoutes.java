@@ -28,15 +28,12 @@ record TopicRoutes(ClusterRoutes cluster, ConfigRoutes configs, TopicReader read
     String partition = topic + "/partitions/{partition}";
     return List.of(
         HttpRoute.get(prefix + "/topics", "Lists the names of the topics that you can describe.")
-            .answerLater(
-                call ->
-                    cluster
-                        .admin(call)
-                        .listTopics()
-                        .thenApply(
-                            found ->
-                                HttpReply.json(
-                                    found.stream().map(TopicListing::name).sorted().toList()))),
+            .answerLater(call ->
+                cluster
+                    .admin(call)
+                    .listTopics()
+                    .thenApply(found ->
+                        HttpReply.json(found.stream().map(TopicListing::name).sorted().toList()))),
         HttpRoute.get(prefix + "/brokers", "Lists the broker IDs.").answerLater(this::brokers),
         HttpRoute.get(topic, "Returns a topic's configs and partitions.").answerLater(this::topic),
         HttpRoute.get(topic + "/partitions", "Lists a topic's partitions and their replicas.")
@@ -53,10 +50,9 @@ record TopicRoutes(ClusterRoutes cluster, ConfigRoutes configs, TopicReader read
     return cluster
         .admin(call)
         .describeCluster()
-        .thenApply(
-            found ->
-                HttpReply.json(
-                    Map.of("brokers", found.brokers().stream().map(Node::id).sorted().toList())));
+        .thenApply(found ->
+            HttpReply.json(
+                Map.of("brokers", found.brokers().stream().map(Node::id).sorted().toList())));
   }
 
   private CompletionStage<HttpReply> topic(HttpCall call) {
@@ -72,12 +68,11 @@ record TopicRoutes(ClusterRoutes cluster, ConfigRoutes configs, TopicReader read
   private CompletionStage<TopicDescription> describeTopic(HttpCall call) {
     return cluster
         .topic(call)
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    CompletionCause.of(failure) instanceof UnknownTopicOrPartitionException
-                        ? UserTopics.notFound(call.part("topic"))
-                        : failure));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                CompletionCause.of(failure) instanceof UnknownTopicOrPartitionException
+                    ? UserTopics.notFound(call.part("topic"))
+                    : failure));
   }
 
   private static List<Map<String, Object>> partitions(TopicDescription topic) {
@@ -92,52 +87,48 @@ record TopicRoutes(ClusterRoutes cluster, ConfigRoutes configs, TopicReader read
         ClusterRoutes.leaderOf(partition),
         "replicas",
         ClusterRoutes.ids(partition.replicas()).stream()
-            .map(
-                broker ->
-                    Map.of(
-                        "broker",
-                        broker,
-                        "leader",
-                        broker == ClusterRoutes.leaderOf(partition),
-                        "in_sync",
-                        ClusterRoutes.ids(partition.isr()).contains(broker)))
+            .map(broker ->
+                Map.of(
+                    "broker",
+                    broker,
+                    "leader",
+                    broker == ClusterRoutes.leaderOf(partition),
+                    "in_sync",
+                    ClusterRoutes.ids(partition.isr()).contains(broker)))
             .toList());
   }
 
   private CompletionStage<TopicPartitionInfo> partition(HttpCall call) {
     return describeTopic(call)
-        .thenApply(
-            topic ->
-                topic.partitions().stream()
-                    .filter(one -> Integer.toString(one.partition()).equals(call.part("partition")))
-                    .findFirst()
-                    .orElseThrow(
-                        () ->
-                            new HttpException(
-                                NOT_FOUND,
-                                PARTITION_NOT_FOUND,
-                                "Topic %s has no partition %s"
-                                    .formatted(topic.name(), call.part("partition")))));
+        .thenApply(topic ->
+            topic.partitions().stream()
+                .filter(one -> Integer.toString(one.partition()).equals(call.part("partition")))
+                .findFirst()
+                .orElseThrow(() ->
+                    new HttpException(
+                        NOT_FOUND,
+                        PARTITION_NOT_FOUND,
+                        "Topic %s has no partition %s"
+                            .formatted(topic.name(), call.part("partition")))));
   }
 
   private CompletionStage<HttpReply> offsets(HttpCall call) {
     return partition(call)
-        .thenCompose(
-            found -> {
-              TopicPartition partition = new TopicPartition(call.part("topic"), found.partition());
-              return reader
-                  .offsets(List.of(partition), TopicReader.START)
-                  .thenCombine(
-                      reader.offsets(List.of(partition), TopicReader.END),
-                      (starts, ends) -> {
-                        Long start = starts.get(partition);
-                        Long end = ends.get(partition);
-                        if (start == null || end == null) {
-                          throw new HttpException(
-                              UNAVAILABLE, "the partition has no leader at the moment; try again");
-                        }
-                        return HttpReply.json(Map.of("beginning_offset", start, "end_offset", end));
-                      });
-            });
+        .thenCompose(found -> {
+          TopicPartition partition = new TopicPartition(call.part("topic"), found.partition());
+          return reader
+              .offsets(List.of(partition), TopicReader.START)
+              .thenCombine(
+                  reader.offsets(List.of(partition), TopicReader.END),
+                  (starts, ends) -> {
+                    Long start = starts.get(partition);
+                    Long end = ends.get(partition);
+                    if (start == null || end == null) {
+                      throw new HttpException(
+                          UNAVAILABLE, "the partition has no leader at the moment; try again");
+                    }
+                    return HttpReply.json(Map.of("beginning_offset", start, "end_offset", end));
+                  });
+        });
   }
 }

@@ -65,17 +65,14 @@ final class AclRule {
       throw rule.problem("operations", "is missing");
     }
     return operations.stream()
-        .map(
-            operation ->
-                new AclBinding(
-                    pattern,
-                    new AccessControlEntry(
-                        principal,
-                        host,
-                        operation(rule, operation),
-                        "deny".equals(permission)
-                            ? AclPermissionType.DENY
-                            : AclPermissionType.ALLOW)))
+        .map(operation ->
+            new AclBinding(
+                pattern,
+                new AccessControlEntry(
+                    principal,
+                    host,
+                    operation(rule, operation),
+                    "deny".equals(permission) ? AclPermissionType.DENY : AclPermissionType.ALLOW)))
         .toList();
   }
 
@@ -132,14 +129,13 @@ final class AclRule {
                     TreeMap::new,
                     Collectors.toList()));
     return alike.values().stream()
-        .map(
-            some -> {
-              Map<String, Object> rule = withoutOperations(some.get(0));
-              rule.put(
-                  "operations",
-                  some.stream().map(acl -> name(acl.entry().operation())).sorted().toList());
-              return rule;
-            })
+        .map(some -> {
+          Map<String, Object> rule = withoutOperations(some.get(0));
+          rule.put(
+              "operations",
+              some.stream().map(acl -> name(acl.entry().operation())).sorted().toList());
+          return rule;
+        })
         .toList();
   }
 

@@ -44,13 +44,12 @@ public final class ChangeRun {
         failed.accept(change, e);
       }
     }
-    responses.forEach(
-        (change, response) -> {
-          try {
-            AdminAnswers.get(response);
-          } catch (KafkaException e) {
-            failed.accept(change, e);
-          }
-        });
+    responses.forEach((change, response) -> {
+      try {
+        AdminAnswers.get(response);
+      } catch (KafkaException e) {
+        failed.accept(change, e);
+      }
+    });
   }
 }

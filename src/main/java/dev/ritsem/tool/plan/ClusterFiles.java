@@ -102,9 +102,8 @@ public final class ClusterFiles {
       throw new InvalidFilesException(files.problems);
     }
     List<String> notices = new ArrayList<>();
-    files.skipped.forEach(
-        (kind, count) ->
-            notices.add("Not compared: %s documents of kind %s".formatted(count, kind)));
+    files.skipped.forEach((kind, count) ->
+        notices.add("Not compared: %s documents of kind %s".formatted(count, kind)));
     return new WantedCluster(files.topics, files.users, files.schemas, files.connectors, notices);
   }
 

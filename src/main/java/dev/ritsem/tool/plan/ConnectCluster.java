@@ -78,23 +78,21 @@ public final class ConnectCluster {
   }
 
   CompletionStage<?> put(String name, Map<String, String> config) {
-    return call(
-        () -> {
-          rest.put(name, config);
-          return DONE;
-        });
+    return call(() -> {
+      rest.put(name, config);
+      return DONE;
+    });
   }
 
   CompletionStage<?> setState(String name, State state) {
-    return call(
-        () -> {
-          switch (state) {
-            case RUNNING -> rest.resume(name);
-            case PAUSED -> rest.pause(name);
-            case STOPPED -> rest.stop(name);
-          }
-          return DONE;
-        });
+    return call(() -> {
+      switch (state) {
+        case RUNNING -> rest.resume(name);
+        case PAUSED -> rest.pause(name);
+        case STOPPED -> rest.stop(name);
+      }
+      return DONE;
+    });
   }
 
   private static <T> T call(Call<T> call) {

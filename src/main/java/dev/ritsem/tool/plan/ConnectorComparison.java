@@ -59,12 +59,11 @@ final class ConnectorComparison {
     SortedMap<String, String> before = now == null ? new TreeMap<>() : now.config();
     SortedMap<String, String> config = new TreeMap<>(connector.config());
     // Exported files do not have them.
-    before.forEach(
-        (name, value) -> {
-          if (Secrets.isSecret(name, value)) {
-            config.putIfAbsent(name, value);
-          }
-        });
+    before.forEach((name, value) -> {
+      if (Secrets.isSecret(name, value)) {
+        config.putIfAbsent(name, value);
+      }
+    });
     List<ValueDifference> differences = new ArrayList<>();
     Set<String> names = new TreeSet<>(before.keySet());
     names.addAll(config.keySet());
@@ -79,9 +78,8 @@ final class ConnectorComparison {
       // A reviewer must see which passwords would go to a changed address.
       config.keySet().stream()
           .filter(name -> !connector.config().containsKey(name))
-          .forEach(
-              name ->
-                  differences.add(new ValueDifference(name, null, "the stored secret is kept")));
+          .forEach(name ->
+              differences.add(new ValueDifference(name, null, "the stored secret is kept")));
       planner.add(
           change(
               now == null ? Step.CREATE_CONNECTOR : Step.CHANGE_CONNECTOR,

@@ -32,11 +32,10 @@ public final class DeletedTopics {
     DeletedTopics topics = new DeletedTopics(admin);
     return new Plan(
         plan.changes().stream()
-            .map(
-                change ->
-                    change.step() == Step.DELETE_TOPIC
-                        ? change.withWarning(topics.contents(change.name()))
-                        : change)
+            .map(change ->
+                change.step() == Step.DELETE_TOPIC
+                    ? change.withWarning(topics.contents(change.name()))
+                    : change)
             .toList(),
         plan.refused(),
         plan.extras(),
@@ -91,12 +90,11 @@ public final class DeletedTopics {
     Set<String> groups = new TreeSet<>();
     if (!consumers.isEmpty()) {
       get(admin.listConsumerGroupOffsets(consumers))
-          .forEach(
-              (group, offsets) -> {
-                if (partitions.stream().anyMatch(offsets::containsKey)) {
-                  groups.add(group);
-                }
-              });
+          .forEach((group, offsets) -> {
+            if (partitions.stream().anyMatch(offsets::containsKey)) {
+              groups.add(group);
+            }
+          });
     }
     return groups;
   }

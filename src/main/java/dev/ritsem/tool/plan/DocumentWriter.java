@@ -129,14 +129,13 @@ public final class DocumentWriter {
     users.addAll(cluster.quotas().keySet());
     acls.keySet().stream()
         .sorted()
-        .forEach(
-            principal -> {
-              if (principal.startsWith(USER)) {
-                users.add(principal.substring(USER.length()));
-              } else {
-                notices.add("Omitted: the ACLs of %s, which is not a user".formatted(principal));
-              }
-            });
+        .forEach(principal -> {
+          if (principal.startsWith(USER)) {
+            users.add(principal.substring(USER.length()));
+          } else {
+            notices.add("Omitted: the ACLs of %s, which is not a user".formatted(principal));
+          }
+        });
     users.forEach(user -> user(user, acls.getOrDefault(USER + user, Set.of())));
   }
 
@@ -152,13 +151,12 @@ public final class DocumentWriter {
     Map<String, Double> present = cluster.quotas().getOrDefault(user, Map.of());
     Map<String, Object> quotas = new LinkedHashMap<>();
     QuotaNames.inKafka()
-        .forEach(
-            (field, key) -> {
-              Double value = present.get(key);
-              if (value != null) {
-                quotas.put(field, number(value));
-              }
-            });
+        .forEach((field, key) -> {
+          Double value = present.get(key);
+          if (value != null) {
+            quotas.put(field, number(value));
+          }
+        });
     if (!quotas.isEmpty()) {
       spec.put("quotas", quotas);
     }
@@ -180,16 +178,14 @@ public final class DocumentWriter {
       }
       return;
     }
-    connectors.forEach(
-        (name, connector) -> {
-          ConnectorDocument.Written written = ConnectorDocument.write(connector);
-          add("connectors/", ConnectorDocument.KIND, name, ConnectorDocument.NAME, written.spec());
-          if (!written.secrets().isEmpty()) {
-            notices.add(
-                "Omitted from connector %s: %s"
-                    .formatted(name, String.join(", ", written.secrets())));
-          }
-        });
+    connectors.forEach((name, connector) -> {
+      ConnectorDocument.Written written = ConnectorDocument.write(connector);
+      add("connectors/", ConnectorDocument.KIND, name, ConnectorDocument.NAME, written.spec());
+      if (!written.secrets().isEmpty()) {
+        notices.add(
+            "Omitted from connector %s: %s".formatted(name, String.join(", ", written.secrets())));
+      }
+    });
   }
 
   private void schema(String subject, Map<String, Object> spec) {

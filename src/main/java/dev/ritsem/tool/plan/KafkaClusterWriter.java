@@ -102,12 +102,11 @@ public final class KafkaClusterWriter implements ClusterWriter {
   @Override
   public CompletionStage<?> setConfig(String topic, Map<String, @Nullable String> values) {
     List<AlterConfigOp> operations = new ArrayList<>();
-    values.forEach(
-        (name, value) ->
-            operations.add(
-                new AlterConfigOp(
-                    new ConfigEntry(name, value),
-                    value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET)));
+    values.forEach((name, value) ->
+        operations.add(
+            new AlterConfigOp(
+                new ConfigEntry(name, value),
+                value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET)));
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     return checking
         ? admin.validateConfig(resource, operations)

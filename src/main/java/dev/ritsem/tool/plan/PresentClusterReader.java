@@ -126,12 +126,11 @@ public final class PresentClusterReader {
       return get(admin.describeTopicConfigs(topics));
     } catch (AuthorizationException refused) {
       // One by one, so that the error names the topic.
-      topics.forEach(
-          name ->
-              read(
-                  "the settings of topic " + name,
-                  "DescribeConfigs on it",
-                  admin.describeTopicConfigs(List.of(name))));
+      topics.forEach(name ->
+          read(
+              "the settings of topic " + name,
+              "DescribeConfigs on it",
+              admin.describeTopicConfigs(List.of(name))));
       throw refused;
     }
   }
@@ -170,16 +169,15 @@ public final class PresentClusterReader {
     read("the partition reassignments", DESCRIBE_CLUSTER, admin.listReassignments())
         .forEach(move -> moves.put(move.partition(), move.after().size()));
     SortedMap<String, PresentTopic> after = new TreeMap<>(topics);
-    after.replaceAll(
-        (name, topic) -> {
-          List<Integer> replicas = new ArrayList<>(topic.replicas());
-          for (int partition = 0; partition < replicas.size(); partition++) {
-            replicas.set(
-                partition,
-                moves.getOrDefault(new TopicPartition(name, partition), replicas.get(partition)));
-          }
-          return new PresentTopic(name, topic.id(), replicas, topic.config(), topic.inForce());
-        });
+    after.replaceAll((name, topic) -> {
+      List<Integer> replicas = new ArrayList<>(topic.replicas());
+      for (int partition = 0; partition < replicas.size(); partition++) {
+        replicas.set(
+            partition,
+            moves.getOrDefault(new TopicPartition(name, partition), replicas.get(partition)));
+      }
+      return new PresentTopic(name, topic.id(), replicas, topic.config(), topic.inForce());
+    });
     return after;
   }
 
@@ -199,13 +197,12 @@ public final class PresentClusterReader {
         ClientQuotaFilter.containsOnly(
             List.of(ClientQuotaFilterComponent.ofEntityType(ClientQuotaEntity.USER)));
     read("the quotas", "DescribeConfigs on the cluster", admin.describeClientQuotas(users))
-        .forEach(
-            (entity, values) -> {
-              String user = entity.entries().get(ClientQuotaEntity.USER);
-              if (user != null) {
-                quotas.put(user, values);
-              }
-            });
+        .forEach((entity, values) -> {
+          String user = entity.entries().get(ClientQuotaEntity.USER);
+          if (user != null) {
+            quotas.put(user, values);
+          }
+        });
     return quotas;
   }
 

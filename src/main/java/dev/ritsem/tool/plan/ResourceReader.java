@@ -104,12 +104,11 @@ final class ResourceReader {
   private static SortedMap<String, Double> quotas(YamlObject quotas) {
     SortedMap<String, Double> values = new TreeMap<>();
     QuotaNames.inKafka()
-        .forEach(
-            (field, name) -> {
-              if (quotas.has(field)) {
-                values.put(name, quotas.amount(field));
-              }
-            });
+        .forEach((field, name) -> {
+          if (quotas.has(field)) {
+            values.put(name, quotas.amount(field));
+          }
+        });
     quotas.rejectOthers();
     return values;
   }

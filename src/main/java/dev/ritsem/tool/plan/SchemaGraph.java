@@ -30,11 +30,10 @@ final class SchemaGraph {
     for (JsonNode reference : user.body().path("references")) {
       // A number of the registry may be the one that a schema without a number is about to get.
       numbered(user, reference)
-          .or(
-              () ->
-                  versions(user.subjectOf(reference)).stream()
-                      .filter(one -> one.number() == null && !one.equals(user))
-                      .findFirst())
+          .or(() ->
+              versions(user.subjectOf(reference)).stream()
+                  .filter(one -> one.number() == null && !one.equals(user))
+                  .findFirst())
           .ifPresent(used::add);
     }
     return used;

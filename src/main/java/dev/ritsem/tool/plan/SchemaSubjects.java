@@ -67,13 +67,12 @@ public final class SchemaSubjects {
     Optional<Integer> number =
         body(version, files)
             // With a reference that is not there yet, the schema is not valid.
-            .map(
-                body ->
-                    find(
-                        "POST /subjects/{subject}",
-                        Map.of("subject", version.subject()),
-                        body,
-                        Set.of(NOT_FOUND, UNUSABLE)))
+            .map(body ->
+                find(
+                    "POST /subjects/{subject}",
+                    Map.of("subject", version.subject()),
+                    body,
+                    Set.of(NOT_FOUND, UNUSABLE)))
             .map(found -> found.path("version").asInt());
     numbers.compute(version, (same, none) -> number.isPresent() ? number : null);
     return number;
@@ -149,11 +148,10 @@ public final class SchemaSubjects {
       }
     }
     SortedMap<String, Map<String, Object>> specs = new TreeMap<>();
-    subjects.forEach(
-        (subject, versions) ->
-            specs.put(
-                subject,
-                SubjectDocument.write(List.copyOf(versions.values()), compatibility(subject))));
+    subjects.forEach((subject, versions) ->
+        specs.put(
+            subject,
+            SubjectDocument.write(List.copyOf(versions.values()), compatibility(subject))));
     return specs;
   }
 
@@ -176,13 +174,12 @@ public final class SchemaSubjects {
         future(
             registry
                 .call(operation, values, Map.of(), body)
-                .exceptionally(
-                    failure -> {
-                      if (hasStatus(failure, missing)) {
-                        return null;
-                      }
-                      throw exception(failure);
-                    })));
+                .exceptionally(failure -> {
+                  if (hasStatus(failure, missing)) {
+                    return null;
+                  }
+                  throw exception(failure);
+                })));
   }
 
   private static boolean hasStatus(Throwable failure, Set<Integer> statuses) {
@@ -202,11 +199,10 @@ public final class SchemaSubjects {
                 body);
     return future(
         post.apply(false)
-            .exceptionallyCompose(
-                failure ->
-                    schema.isRestored() && hasStatus(failure, Set.of(CONFLICT, UNUSABLE))
-                        ? post.apply(true)
-                        : CompletableFuture.failedStage(failure)));
+            .exceptionallyCompose(failure ->
+                schema.isRestored() && hasStatus(failure, Set.of(CONFLICT, UNUSABLE))
+                    ? post.apply(true)
+                    : CompletableFuture.failedStage(failure)));
   }
 
   /** Fails with the reasons if the subject does not take the schema. */
@@ -218,15 +214,14 @@ public final class SchemaSubjects {
                 Map.of("subject", schema.version().subject()),
                 Map.of("verbose", "true", "level", Objects.requireNonNullElse(schema.level(), "")),
                 body(schema))
-            .thenApply(
-                result -> {
-                  if (!result.path("is_compatible").asBoolean()) {
-                    StringJoiner reasons = new StringJoiner("; ");
-                    result.path("messages").forEach(reason -> reasons.add(reason.asText()));
-                    throw new InvalidRequestException(reasons.toString());
-                  }
-                  return result;
-                }));
+            .thenApply(result -> {
+              if (!result.path("is_compatible").asBoolean()) {
+                StringJoiner reasons = new StringJoiner("; ");
+                result.path("messages").forEach(reason -> reasons.add(reason.asText()));
+                throw new InvalidRequestException(reasons.toString());
+              }
+              return result;
+            }));
   }
 
   CompletionStage<?> setCompatibility(String subject, String level) {

@@ -213,34 +213,32 @@ final class TopicComparison {
         .forEach(name -> values.putIfAbsent(name, null));
     Map<Verdict, List<ValueDifference>> differences = new EnumMap<>(Verdict.class);
     Map<Verdict, Set<Deletion>> deletions = new EnumMap<>(Verdict.class);
-    values.forEach(
-        (name, to) -> {
-          String from = found.config().get(name);
-          if (to != null && from != null && ConfigValues.same(from, to)) {
-            return;
-          }
-          Set<Deletion> deletes = to == null ? Set.of(Deletion.SETTINGS) : Set.of();
-          if (RetentionChanges.deletesRecords(name, to, found.inForce(), wanted)) {
-            deletes = Planner.union(deletes, Set.of(Deletion.RECORDS));
-          }
-          Verdict verdict = planner.verdict(deletes);
-          differences
-              .computeIfAbsent(verdict, first -> new ArrayList<>())
-              .add(new ValueDifference(name, from, to));
-          deletions.merge(verdict, deletes, Planner::union);
-        });
-    differences.forEach(
-        (verdict, some) ->
-            changes.add(
-                new Change(
-                    Step.CHANGE_SETTINGS,
-                    0,
-                    topic.name(),
-                    some,
-                    Objects.requireNonNull(deletions.get(verdict)),
-                    null,
-                    topic.place(),
-                    cluster -> cluster.setConfig(topic.name(), newValues(some)))));
+    values.forEach((name, to) -> {
+      String from = found.config().get(name);
+      if (to != null && from != null && ConfigValues.same(from, to)) {
+        return;
+      }
+      Set<Deletion> deletes = to == null ? Set.of(Deletion.SETTINGS) : Set.of();
+      if (RetentionChanges.deletesRecords(name, to, found.inForce(), wanted)) {
+        deletes = Planner.union(deletes, Set.of(Deletion.RECORDS));
+      }
+      Verdict verdict = planner.verdict(deletes);
+      differences
+          .computeIfAbsent(verdict, first -> new ArrayList<>())
+          .add(new ValueDifference(name, from, to));
+      deletions.merge(verdict, deletes, Planner::union);
+    });
+    differences.forEach((verdict, some) ->
+        changes.add(
+            new Change(
+                Step.CHANGE_SETTINGS,
+                0,
+                topic.name(),
+                some,
+                Objects.requireNonNull(deletions.get(verdict)),
+                null,
+                topic.place(),
+                cluster -> cluster.setConfig(topic.name(), newValues(some)))));
   }
 
   private static Map<String, @Nullable String> newValues(List<ValueDifference> differences) {

@@ -93,10 +93,9 @@ final class UserComparison {
       Map<String, @Nullable Double> values,
       Set<Deletion> deletes) {
     List<ValueDifference> differences = new ArrayList<>();
-    values.forEach(
-        (name, value) ->
-            differences.add(
-                new ValueDifference(QuotaNames.inFiles(name), text(now.get(name)), text(value))));
+    values.forEach((name, value) ->
+        differences.add(
+            new ValueDifference(QuotaNames.inFiles(name), text(now.get(name)), text(value))));
     add(
         user,
         Step.CHANGE_QUOTAS,

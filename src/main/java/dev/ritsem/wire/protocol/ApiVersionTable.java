@@ -56,16 +56,15 @@ public final class ApiVersionTable {
    */
   public ApiVersionCollection advertised() {
     ApiVersionCollection versions = new ApiVersionCollection(ranges.size());
-    ranges.forEach(
-        (api, range) ->
-            versions.add(
-                new ApiVersion()
-                    .setApiKey(api.id)
-                    .setMinVersion(
-                        api == ApiKeys.PRODUCE
-                            ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
-                            : range.lowest())
-                    .setMaxVersion(range.highest())));
+    ranges.forEach((api, range) ->
+        versions.add(
+            new ApiVersion()
+                .setApiKey(api.id)
+                .setMinVersion(
+                    api == ApiKeys.PRODUCE
+                        ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
+                        : range.lowest())
+                .setMaxVersion(range.highest())));
     return versions;
   }
 }

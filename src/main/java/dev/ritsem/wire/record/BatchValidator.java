@@ -310,11 +310,10 @@ public final class BatchValidator {
 
   private static Compression compressionOf(RecordBatch batch) {
     return Compression.ofId(batch.compressionId())
-        .orElseThrow(
-            () ->
-                new BatchRejected(
-                    ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-                    "Unknown compression type id: " + batch.compressionId()));
+        .orElseThrow(() ->
+            new BatchRejected(
+                ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+                "Unknown compression type id: " + batch.compressionId()));
   }
 
   static BatchRejected tooLarge(long sizeInBytes, BatchRules rules) {

@@ -134,13 +134,12 @@ public final class FieldReader {
    */
   public <T> @Nullable T taggedField(int known, Supplier<? extends @Nullable T> field) {
     List<T> found = new ArrayList<>(1);
-    taggedFields(
-        tag -> {
-          T content = tag == known ? field.get() : null;
-          if (content != null) {
-            found.add(content);
-          }
-        });
+    taggedFields(tag -> {
+      T content = tag == known ? field.get() : null;
+      if (content != null) {
+        found.add(content);
+      }
+    });
     return found.isEmpty() ? null : found.get(0);
   }
 

@@ -29,10 +29,9 @@ record ClusterLookup(RemoteRegistry registry) implements SchemaLookup {
   private CompletionStage<Response> get(String path, Map<String, String> values) {
     return registry
         .send("GET " + path, values, Map.of("deleted", "true"), NullNode.instance)
-        .handle(
-            (reply, failure) ->
-                new Response(
-                    failure == null ? reply.body().capacity() : 0, () -> read(reply, failure)));
+        .handle((reply, failure) ->
+            new Response(
+                failure == null ? reply.body().capacity() : 0, () -> read(reply, failure)));
   }
 
   private static JsonNode read(RegistryReply reply, @Nullable Throwable failure)

@@ -71,11 +71,10 @@ final class ReaderPermissions {
     CompletionStage<Void> all = CompletableFuture.completedFuture(null);
     for (int id : ids) {
       all =
-          all.thenCompose(
-              before ->
-                  done.isDone() || mayRead(id) != null
-                      ? CompletableFuture.completedFuture(null)
-                      : request(id));
+          all.thenCompose(before ->
+              done.isDone() || mayRead(id) != null
+                  ? CompletableFuture.completedFuture(null)
+                  : request(id));
     }
     Callbacks.onSuccess(all, done::complete);
     return done.completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -88,14 +87,13 @@ final class ReaderPermissions {
             Map.of("id", Integer.toString(id)),
             Map.of("deleted", "true", "limit", "1"),
             NullNode.instance)
-        .handle(
-            (subjects, failure) -> {
-              // Other failures say nothing about the permission, so it is requested again.
-              if (failure == null || isRefusal(failure)) {
-                keep(id, failure == null && !subjects.isEmpty());
-              }
-              return null;
-            });
+        .handle((subjects, failure) -> {
+          // Other failures say nothing about the permission, so it is requested again.
+          if (failure == null || isRefusal(failure)) {
+            keep(id, failure == null && !subjects.isEmpty());
+          }
+          return null;
+        });
   }
 
   /** The registry responds to a missing permission as if it did not have the schema. */

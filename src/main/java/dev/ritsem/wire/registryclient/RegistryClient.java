@@ -96,23 +96,21 @@ public final class RegistryClient {
   private Optional<String> authorization(Map<String, String> properties) {
     return property(properties, SchemaSettings.TOKEN)
         .map(token -> "Bearer " + token)
-        .or(
-            () ->
-                property(properties, SchemaSettings.USER_INFO)
-                    .or(() -> Optional.ofNullable(urls.get(0).getUserInfo()))
-                    .map(user -> user.getBytes(StandardCharsets.UTF_8))
-                    .map(user -> "Basic " + Base64.getEncoder().encodeToString(user)));
+        .or(() ->
+            property(properties, SchemaSettings.USER_INFO)
+                .or(() -> Optional.ofNullable(urls.get(0).getUserInfo()))
+                .map(user -> user.getBytes(StandardCharsets.UTF_8))
+                .map(user -> "Basic " + Base64.getEncoder().encodeToString(user)));
   }
 
   /** Only the registry's own: brokers may have other keys. */
   private static Map<String, String> tls(Map<String, String> properties) {
     Map<String, String> tls = new HashMap<>();
-    properties.forEach(
-        (name, value) -> {
-          if (name.startsWith(SchemaSettings.PREFIX + "ssl.")) {
-            tls.put(name.substring(SchemaSettings.PREFIX.length()), value);
-          }
-        });
+    properties.forEach((name, value) -> {
+      if (name.startsWith(SchemaSettings.PREFIX + "ssl.")) {
+        tls.put(name.substring(SchemaSettings.PREFIX.length()), value);
+      }
+    });
     return tls;
   }
 
@@ -199,26 +197,25 @@ public final class RegistryClient {
   private CompletionStage<SchemaLookup.Response> get(String path, int index) {
     URI url = urls.get(index);
     return http.sendAsync(request(url, path, null), RegistryClient::body)
-        .handle(
-            (response, failure) -> {
-              byte[] body = failure == null ? response.body().take() : new byte[0];
-              if (failure == null && response.statusCode() == OK) {
-                return CompletableFuture.completedFuture(
-                    new SchemaLookup.Response(body.length, () -> JSON.readTree(body)));
-              }
-              IOException error =
-                  failure == null
-                      ? error(response.statusCode(), body)
-                      : noResponse(url, CompletionCause.of(failure));
-              return isFinal(error) || index == urls.size() - 1
-                  ? CompletableFuture.completedFuture(
-                      new SchemaLookup.Response(
-                          body.length,
-                          () -> {
-                            throw error;
-                          }))
-                  : get(path, index + 1);
-            })
+        .handle((response, failure) -> {
+          byte[] body = failure == null ? response.body().take() : new byte[0];
+          if (failure == null && response.statusCode() == OK) {
+            return CompletableFuture.completedFuture(
+                new SchemaLookup.Response(body.length, () -> JSON.readTree(body)));
+          }
+          IOException error =
+              failure == null
+                  ? error(response.statusCode(), body)
+                  : noResponse(url, CompletionCause.of(failure));
+          return isFinal(error) || index == urls.size() - 1
+              ? CompletableFuture.completedFuture(
+                  new SchemaLookup.Response(
+                      body.length,
+                      () -> {
+                        throw error;
+                      }))
+              : get(path, index + 1);
+        })
         .thenCompose(response -> response);
   }
 

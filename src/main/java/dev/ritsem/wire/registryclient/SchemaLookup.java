@@ -60,11 +60,10 @@ interface SchemaLookup {
         long keptBytes,
         Function<JsonNode, CompletionStage<T>> next) {
       return awaited
-          .thenApply(
-              response -> {
-                memory.holdSchemaTextWhileWaiting(keptBytes + response.bytes);
-                return response;
-              })
+          .thenApply(response -> {
+            memory.holdSchemaTextWhileWaiting(keptBytes + response.bytes);
+            return response;
+          })
           .thenComposeAsync(response -> next.apply(response.json()), threads);
     }
 

@@ -79,12 +79,11 @@ public final class SchemaSettings {
     Map<String, String> given = new HashMap<>();
     settings
         .originals()
-        .forEach(
-            (name, text) -> {
-              if (name.startsWith(PREFIX)) {
-                given.put(name, text);
-              }
-            });
+        .forEach((name, text) -> {
+          if (name.startsWith(PREFIX)) {
+            given.put(name, text);
+          }
+        });
     return given;
   }
 }

@@ -79,15 +79,14 @@ public record ValueEncoder(int id, ParsedSchema schema) {
         .thenCompose(
             parsing -> threads.attempt(() -> Optional.of(apply(use, parsing.get(), memory))))
         .whenComplete((found, failure) -> memory.close())
-        .handle(
-            (found, failure) ->
-                failure != null
-                        && CompletionCause.of(failure) instanceof RegistryException fault
-                        && fault.status() == NOT_FOUND
-                    ? CompletableFuture.completedFuture(Optional.<T>empty())
-                    : failure == null
-                        ? CompletableFuture.completedFuture(found)
-                        : CompletableFuture.<Optional<T>>failedFuture(failure))
+        .handle((found, failure) ->
+            failure != null
+                    && CompletionCause.of(failure) instanceof RegistryException fault
+                    && fault.status() == NOT_FOUND
+                ? CompletableFuture.completedFuture(Optional.<T>empty())
+                : failure == null
+                    ? CompletableFuture.completedFuture(found)
+                    : CompletableFuture.<Optional<T>>failedFuture(failure))
         .thenCompose(found -> found);
   }
 
@@ -110,13 +109,12 @@ public record ValueEncoder(int id, ParsedSchema schema) {
       JsonNode schema, RemoteRegistry registry, Executor threads, PeakMemory memory) {
     int id = schema.path("id").asInt();
     return ReferenceWalk.from(schema, new ClusterLookup(registry)::requestVersion, threads, memory)
-        .handle(
-            (texts, failure) -> {
-              if (failure != null) {
-                throw notFetched(CompletionCause.of(failure));
-              }
-              return () -> new ValueEncoder(id, parse(texts, memory));
-            });
+        .handle((texts, failure) -> {
+          if (failure != null) {
+            throw notFetched(CompletionCause.of(failure));
+          }
+          return () -> new ValueEncoder(id, parse(texts, memory));
+        });
   }
 
   private static ParsedSchema parse(SchemaTexts texts, PeakMemory memory) {

@@ -97,14 +97,13 @@ public final class ClusterClient {
   public <T extends ApiMessage> CompletionStage<T> atKnown(
       int broker, ApiKeys api, ApiMessage request, Class<T> response) {
     return metadata(List.of())
-        .thenCompose(
-            metadata -> {
-              if (metadata.brokers().find(broker) == null) {
-                throw new BrokerNotAvailableException(
-                    "Node %s is down or is not part of this cluster".formatted(broker));
-              }
-              return at(new BrokerId(broker), api, request, response);
-            });
+        .thenCompose(metadata -> {
+          if (metadata.brokers().find(broker) == null) {
+            throw new BrokerNotAvailableException(
+                "Node %s is down or is not part of this cluster".formatted(broker));
+          }
+          return at(new BrokerId(broker), api, request, response);
+        });
   }
 
   private BrokerId known(MetadataResponseData metadata, int broker) {
@@ -138,32 +137,26 @@ public final class ClusterClient {
   public <R> CompletionStage<Map<Integer, CompletionStage<R>>> atEach(
       Function<BrokerId, CompletionStage<R>> request) {
     return metadata(List.of())
-        .thenApply(
-            metadata -> {
-              Map<Integer, CompletionStage<R>> responses = new HashMap<>();
-              metadata
-                  .brokers()
-                  .forEach(
-                      one ->
-                          responses.put(one.nodeId(), request.apply(new BrokerId(one.nodeId()))));
-              return responses;
-            });
+        .thenApply(metadata -> {
+          Map<Integer, CompletionStage<R>> responses = new HashMap<>();
+          metadata
+              .brokers()
+              .forEach(
+                  one -> responses.put(one.nodeId(), request.apply(new BrokerId(one.nodeId()))));
+          return responses;
+        });
   }
 
   /** Requests something from all brokers; fails if one of them does. */
   public <R> CompletionStage<Map<Integer, R>> atAll(
       Function<BrokerId, CompletionStage<R>> request) {
     return atEach(request)
-        .thenCompose(
-            responses -> {
-              List<CompletionStage<Responses<Integer, R>>> parts = new ArrayList<>();
-              responses.forEach(
-                  (broker, response) ->
-                      parts.add(
-                          response.thenApply(
-                              one -> new Responses<>(Map.of(broker, one), Map.of()))));
-              return Responses.merged(parts);
-            })
+        .thenCompose(responses -> {
+          List<CompletionStage<Responses<Integer, R>>> parts = new ArrayList<>();
+          responses.forEach((broker, response) ->
+              parts.add(response.thenApply(one -> new Responses<>(Map.of(broker, one), Map.of()))));
+          return Responses.merged(parts);
+        })
         .thenApply(Responses::all);
   }
 
@@ -184,22 +177,20 @@ public final class ClusterClient {
     Set<String> topics = new HashSet<>();
     partitions.forEach(partition -> topics.add(partition.topic()));
     return metadata(topics)
-        .thenCompose(
-            metadata -> {
-              Map<BrokerId, List<TopicPartition>> leaders = new HashMap<>();
-              Map<TopicPartition, Throwable> failures = new HashMap<>();
-              for (TopicPartition partition : partitions) {
-                try {
-                  leaders
-                      .computeIfAbsent(leader(metadata, partition), first -> new ArrayList<>())
-                      .add(partition);
-                } catch (ApiException e) {
-                  failures.put(partition, e);
-                }
-              }
-              return at(leaders, Integer.MAX_VALUE, operation)
-                  .thenApply(found -> found.with(failures));
-            });
+        .thenCompose(metadata -> {
+          Map<BrokerId, List<TopicPartition>> leaders = new HashMap<>();
+          Map<TopicPartition, Throwable> failures = new HashMap<>();
+          for (TopicPartition partition : partitions) {
+            try {
+              leaders
+                  .computeIfAbsent(leader(metadata, partition), first -> new ArrayList<>())
+                  .add(partition);
+            } catch (ApiException e) {
+              failures.put(partition, e);
+            }
+          }
+          return at(leaders, Integer.MAX_VALUE, operation).thenApply(found -> found.with(failures));
+        });
   }
 
   /**
@@ -217,11 +208,10 @@ public final class ClusterClient {
         topic.partitions().stream()
             .filter(candidate -> candidate.partitionIndex() == partition.partition())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new UnknownTopicOrPartitionException(
-                        "Topic %s has no partition %s"
-                            .formatted(partition.topic(), partition.partition())));
+            .orElseThrow(() ->
+                new UnknownTopicOrPartitionException(
+                    "Topic %s has no partition %s"
+                        .formatted(partition.topic(), partition.partition())));
     if (metadata.brokers().find(found.leaderId()) == null) {
       throw new LeaderNotAvailableException(
           "Partition %s of topic %s has no leader"
@@ -250,21 +240,19 @@ public final class ClusterClient {
       Collection<String> ids,
       Supplier<? extends AdminApiHandler<CoordinatorKey, V>> operation) {
     return coordinators(type, ids)
-        .thenCompose(
-            found -> {
-              Map<BrokerId, List<CoordinatorKey>> coordinators = new HashMap<>();
-              found
-                  .values()
-                  .forEach(
-                      (id, broker) ->
-                          coordinators
-                              .computeIfAbsent(broker, first -> new ArrayList<>())
-                              .add(key(type, id)));
-              Map<CoordinatorKey, Throwable> failures = new HashMap<>();
-              found.failures().forEach((id, failure) -> failures.put(key(type, id), failure));
-              return at(coordinators, GROUPS_PER_REQUEST_MAX, operation)
-                  .thenApply(responses -> responses.with(failures));
-            });
+        .thenCompose(found -> {
+          Map<BrokerId, List<CoordinatorKey>> coordinators = new HashMap<>();
+          found
+              .values()
+              .forEach((id, broker) ->
+                  coordinators
+                      .computeIfAbsent(broker, first -> new ArrayList<>())
+                      .add(key(type, id)));
+          Map<CoordinatorKey, Throwable> failures = new HashMap<>();
+          found.failures().forEach((id, failure) -> failures.put(key(type, id), failure));
+          return at(coordinators, GROUPS_PER_REQUEST_MAX, operation)
+              .thenApply(responses -> responses.with(failures));
+        });
   }
 
   private static CoordinatorKey key(CoordinatorType type, String id) {
@@ -279,25 +267,23 @@ public final class ClusterClient {
     FindCoordinatorRequestData request =
         new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(List.copyOf(ids));
     return atAny(ApiKeys.FIND_COORDINATOR, request, FindCoordinatorResponseData.class)
-        .thenApply(
-            response -> {
-              Map<String, BrokerId> coordinators = new LinkedHashMap<>();
-              Map<String, Throwable> failures = new HashMap<>();
-              for (String id : ids) {
-                failures.put(id, new CoordinatorNotAvailableException("no coordinator for " + id));
-              }
-              for (var found : response.coordinators()) {
-                failures.remove(found.key());
-                ApiException failure =
-                    failure(found.errorCode(), found.key(), found.errorMessage());
-                if (failure == null) {
-                  coordinators.put(found.key(), new BrokerId(found.nodeId()));
-                } else {
-                  failures.put(found.key(), failure);
-                }
-              }
-              return new Responses<>(coordinators, failures);
-            });
+        .thenApply(response -> {
+          Map<String, BrokerId> coordinators = new LinkedHashMap<>();
+          Map<String, Throwable> failures = new HashMap<>();
+          for (String id : ids) {
+            failures.put(id, new CoordinatorNotAvailableException("no coordinator for " + id));
+          }
+          for (var found : response.coordinators()) {
+            failures.remove(found.key());
+            ApiException failure = failure(found.errorCode(), found.key(), found.errorMessage());
+            if (failure == null) {
+              coordinators.put(found.key(), new BrokerId(found.nodeId()));
+            } else {
+              failures.put(found.key(), failure);
+            }
+          }
+          return new Responses<>(coordinators, failures);
+        });
   }
 
   /** Sends each broker an operation on its keys. The stage does not fail. */
@@ -306,10 +292,9 @@ public final class ClusterClient {
       int keysPerRequestMax,
       Supplier<? extends AdminApiHandler<K, V>> operation) {
     List<CompletionStage<Responses<K, V>>> parts = new ArrayList<>();
-    keys.forEach(
-        (broker, own) ->
-            parts(own, keysPerRequestMax)
-                .forEach(some -> parts.add(at(broker, some, operation.get()))));
+    keys.forEach((broker, own) ->
+        parts(own, keysPerRequestMax)
+            .forEach(some -> parts.add(at(broker, some, operation.get()))));
     return Responses.merged(parts);
   }
 

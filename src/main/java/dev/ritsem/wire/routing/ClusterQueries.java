@@ -41,11 +41,10 @@ public record ClusterQueries(ClusterClient cluster) {
   public CompletionStage<DescribeClusterResponseData> describe(DescribeClusterRequestData request) {
     return cluster
         .atAny(ApiKeys.DESCRIBE_CLUSTER, request, DescribeClusterResponseData.class)
-        .thenApply(
-            found -> {
-              ClusterClient.throwIfFailed(found.errorCode(), "cluster", found.errorMessage());
-              return found;
-            });
+        .thenApply(found -> {
+          ClusterClient.throwIfFailed(found.errorCode(), "cluster", found.errorMessage());
+          return found;
+        });
   }
 
   /** The metadata of all topics that the caller may describe. */
@@ -68,11 +67,10 @@ public record ClusterQueries(ClusterClient cluster) {
       BrokerId broker, ListGroupsRequestData request) {
     return cluster
         .at(broker, ApiKeys.LIST_GROUPS, request, ListGroupsResponseData.class)
-        .thenApply(
-            listed -> {
-              ClusterClient.throwIfFailed(listed.errorCode(), "groups", null);
-              return listed.groups();
-            });
+        .thenApply(listed -> {
+          ClusterClient.throwIfFailed(listed.errorCode(), "groups", null);
+          return listed.groups();
+        });
   }
 
   /** The operation that asks a coordinator for all committed offsets of groups. */

@@ -45,12 +45,11 @@ public final class ConfigRequests {
     return new DescribeConfigsRequestData()
         .setResources(
             resources.stream()
-                .map(
-                    resource ->
-                        new DescribeConfigsResource()
-                            .setResourceType(type.id())
-                            .setResourceName(resource)
-                            .setConfigurationKeys(names))
+                .map(resource ->
+                    new DescribeConfigsResource()
+                        .setResourceType(type.id())
+                        .setResourceName(resource)
+                        .setConfigurationKeys(names))
                 .toList());
   }
 
@@ -60,24 +59,23 @@ public final class ConfigRequests {
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     // Growing is slow for thousands of similar names.
     request.resources().clear(changes.size() + 1);
-    changes.forEach(
-        (resource, operations) -> {
-          requireFew(operations.size());
-          AlterConfigsResource changed =
-              new AlterConfigsResource()
-                  .setResourceType(resource.type().id())
-                  .setResourceName(resource.name());
-          for (AlterConfigOp operation : operations) {
-            changed
-                .configs()
-                .add(
-                    new AlterableConfig()
-                        .setName(operation.configEntry().name())
-                        .setValue(operation.configEntry().value())
-                        .setConfigOperation(operation.opType().id()));
-          }
-          request.resources().add(changed);
-        });
+    changes.forEach((resource, operations) -> {
+      requireFew(operations.size());
+      AlterConfigsResource changed =
+          new AlterConfigsResource()
+              .setResourceType(resource.type().id())
+              .setResourceName(resource.name());
+      for (AlterConfigOp operation : operations) {
+        changed
+            .configs()
+            .add(
+                new AlterableConfig()
+                    .setName(operation.configEntry().name())
+                    .setValue(operation.configEntry().value())
+                    .setConfigOperation(operation.opType().id()));
+      }
+      request.resources().add(changed);
+    });
     return request;
   }
 
@@ -92,9 +90,7 @@ public final class ConfigRequests {
   public static void check(IncrementalAlterConfigsResponseData response) {
     response
         .responses()
-        .forEach(
-            one ->
-                ClusterClient.throwIfFailed(
-                    one.errorCode(), one.resourceName(), one.errorMessage()));
+        .forEach(one ->
+            ClusterClient.throwIfFailed(one.errorCode(), one.resourceName(), one.errorMessage()));
   }
 }

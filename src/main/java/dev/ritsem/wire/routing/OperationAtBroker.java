@@ -56,10 +56,9 @@ record OperationAtBroker<K, V>(
     short version = request.request.latestAllowedVersion();
     return brokers
         .send(broker, api, request.request.build().data(), version)
-        .thenApply(
-            response ->
-                operation.handleResponse(
-                    brokers.node(broker), request.keys, wrapped(api, response, version)))
+        .thenApply(response ->
+            operation.handleResponse(
+                brokers.node(broker), request.keys, wrapped(api, response, version)))
         .exceptionally(failure -> failed(request.keys, CompletionCause.of(failure)))
         .thenCompose(result -> withRest(request, result));
   }

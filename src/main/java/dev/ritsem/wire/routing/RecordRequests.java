@@ -34,13 +34,12 @@ public record RecordRequests(String topic, Uuid topicId) {
    */
   public ProduceRequestData produce(Map<Integer, ByteBuffer> batches, int timeoutMs) {
     TopicProduceData data = new TopicProduceData().setName(topic).setTopicId(topicId);
-    batches.forEach(
-        (partition, batch) ->
-            data.partitionData()
-                .add(
-                    new PartitionProduceData()
-                        .setIndex(partition)
-                        .setRecords(MemoryRecords.readableRecords(batch))));
+    batches.forEach((partition, batch) ->
+        data.partitionData()
+            .add(
+                new PartitionProduceData()
+                    .setIndex(partition)
+                    .setRecords(MemoryRecords.readableRecords(batch))));
     ProduceRequestData request =
         new ProduceRequestData().setAcks(ALL_IN_SYNC).setTimeoutMs(timeoutMs);
     request.topicData().add(data);

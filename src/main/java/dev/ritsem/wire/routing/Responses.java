@@ -38,16 +38,15 @@ public record Responses<K, V>(Map<K, V> values, Map<K, Throwable> failures) {
     List<CompletableFuture<Responses<K, V>>> running =
         parts.stream().map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              Map<K, V> values = new LinkedHashMap<>();
-              Map<K, Throwable> failures = new HashMap<>();
-              for (CompletableFuture<Responses<K, V>> part : running) {
-                values.putAll(part.join().values());
-                failures.putAll(part.join().failures());
-              }
-              return new Responses<>(values, failures);
-            });
+        .thenApply(done -> {
+          Map<K, V> values = new LinkedHashMap<>();
+          Map<K, Throwable> failures = new HashMap<>();
+          for (CompletableFuture<Responses<K, V>> part : running) {
+            values.putAll(part.join().values());
+            failures.putAll(part.join().failures());
+          }
+          return new Responses<>(values, failures);
+        });
   }
 
   Responses<K, V> with(Map<K, Throwable> moreFailures) {

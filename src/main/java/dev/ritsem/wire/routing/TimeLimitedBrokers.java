@@ -40,12 +40,11 @@ public final class TimeLimitedBrokers implements BrokerClient {
     return response
         .copy()
         .orTimeout(limitMs, TimeUnit.MILLISECONDS)
-        .whenComplete(
-            (value, failure) -> {
-              if (failure instanceof TimeoutException && silent.add(broker)) {
-                Callbacks.onComplete(response, (late, gone) -> silent.remove(broker));
-              }
-            });
+        .whenComplete((value, failure) -> {
+          if (failure instanceof TimeoutException && silent.add(broker)) {
+            Callbacks.onComplete(response, (late, gone) -> silent.remove(broker));
+          }
+        });
   }
 
   @Override

@@ -200,11 +200,10 @@ final class AvroStandardInput {
           value(schema.getValueType(), place.inside(key), false));
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    members.forEach(
-        (key, bytes) -> {
-          out.writeBytes(withLength(key.toString().getBytes(StandardCharsets.UTF_8)));
-          out.writeBytes(bytes);
-        });
+    members.forEach((key, bytes) -> {
+      out.writeBytes(withLength(key.toString().getBytes(StandardCharsets.UTF_8)));
+      out.writeBytes(bytes);
+    });
     release(members);
     return block(members.size(), out);
   }

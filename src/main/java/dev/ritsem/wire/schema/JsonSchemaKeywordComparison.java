@@ -164,10 +164,9 @@ final class JsonSchemaKeywordComparison {
   private boolean condition(JsonNode now, List<JsonNode> before, ValuePlace place) {
     return !now.has("if")
         || before.stream()
-            .anyMatch(
-                schema ->
-                    Stream.of("if", "then", "else")
-                        .allMatch(part -> comparison.areSame(now.get(part), schema.get(part))))
+            .anyMatch(schema ->
+                Stream.of("if", "then", "else")
+                    .allMatch(part -> comparison.areSame(now.get(part), schema.get(part))))
         || problem(place, "the condition (if, then, else) was added or changed");
   }
 

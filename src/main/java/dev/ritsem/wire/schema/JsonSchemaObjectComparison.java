@@ -222,9 +222,8 @@ final class JsonSchemaObjectComparison {
         comparison.step();
         String name = dependency.getKey();
         if (before.stream()
-            .noneMatch(
-                schema ->
-                    comparison.areSame(dependency.getValue(), schema.path(keyword).get(name)))) {
+            .noneMatch(schema ->
+                comparison.areSame(dependency.getValue(), schema.path(keyword).get(name)))) {
           problems.add(place.inside(name) + ": " + keyword + " was added or changed");
           isAccepted = false;
         }

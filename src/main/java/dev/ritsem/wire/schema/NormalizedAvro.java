@@ -69,23 +69,21 @@ final class NormalizedAvro {
     Map<String, JsonNode> sorted = new LinkedHashMap<>();
     owner
         .fields()
-        .forEachRemaining(
-            attribute -> {
-              if (!known.contains(attribute.getKey())) {
-                others.put(attribute.getKey(), JsonText.sorted(attribute.getValue()));
-              }
-            });
+        .forEachRemaining(attribute -> {
+          if (!known.contains(attribute.getKey())) {
+            others.put(attribute.getKey(), JsonText.sorted(attribute.getValue()));
+          }
+        });
     owner
         .fields()
-        .forEachRemaining(
-            attribute -> {
-              if (known.contains(attribute.getKey())) {
-                sorted.put(attribute.getKey(), attribute.getValue());
-              } else {
-                sorted.putAll(others);
-                others.clear();
-              }
-            });
+        .forEachRemaining(attribute -> {
+          if (known.contains(attribute.getKey())) {
+            sorted.put(attribute.getKey(), attribute.getValue());
+          } else {
+            sorted.putAll(others);
+            others.clear();
+          }
+        });
     sorted.computeIfPresent("default", (name, value) -> JsonText.sorted(value));
     sorted.computeIfPresent("aliases", (name, value) -> sortedTexts(value));
     owner.removeAll();

@@ -164,13 +164,12 @@ final class ProtobufDescriptorReader {
             .map(oneOf -> oneOf(message.getOneofDecl(oneOf.getKey()), oneOf.getValue()))
             .toList(),
         message.getExtensionRangeList().stream()
-            .map(
-                range ->
-                    new ExtensionsElement(
-                        NOWHERE,
-                        "",
-                        List.of(range(range.getStart(), range.getEnd() - 1)),
-                        ProtobufOptions.elements(range.getOptions())))
+            .map(range ->
+                new ExtensionsElement(
+                    NOWHERE,
+                    "",
+                    List.of(range(range.getStart(), range.getEnd() - 1)),
+                    ProtobufOptions.elements(range.getOptions())))
             .toList(),
         List.of(),
         extensions(message.getExtensionList()));
@@ -253,14 +252,13 @@ final class ProtobufDescriptorReader {
         "",
         ProtobufOptions.elements(constants.getOptions()),
         constants.getValueList().stream()
-            .map(
-                constant ->
-                    new EnumConstantElement(
-                        NOWHERE,
-                        constant.getName(),
-                        constant.getNumber(),
-                        "",
-                        ProtobufOptions.elements(constant.getOptions())))
+            .map(constant ->
+                new EnumConstantElement(
+                    NOWHERE,
+                    constant.getName(),
+                    constant.getNumber(),
+                    "",
+                    ProtobufOptions.elements(constant.getOptions())))
             .toList(),
         reserved(
             constants.getReservedRangeList().stream()
@@ -271,11 +269,8 @@ final class ProtobufDescriptorReader {
 
   private List<ExtendElement> extensions(List<FieldDescriptorProto> fields) {
     Map<String, List<FieldElement>> byType = new TreeMap<>();
-    fields.forEach(
-        field ->
-            byType
-                .computeIfAbsent(field.getExtendee(), type -> new ArrayList<>())
-                .add(field(field)));
+    fields.forEach(field ->
+        byType.computeIfAbsent(field.getExtendee(), type -> new ArrayList<>()).add(field(field)));
     return byType.entrySet().stream()
         .map(extend -> new ExtendElement(NOWHERE, extend.getKey(), "", extend.getValue()))
         .toList();
@@ -287,17 +282,16 @@ final class ProtobufDescriptorReader {
         service.getName(),
         "",
         service.getMethodList().stream()
-            .map(
-                method ->
-                    new RpcElement(
-                        NOWHERE,
-                        method.getName(),
-                        "",
-                        method.getInputType(),
-                        method.getOutputType(),
-                        method.getClientStreaming(),
-                        method.getServerStreaming(),
-                        ProtobufOptions.elements(method.getOptions())))
+            .map(method ->
+                new RpcElement(
+                    NOWHERE,
+                    method.getName(),
+                    "",
+                    method.getInputType(),
+                    method.getOutputType(),
+                    method.getClientStreaming(),
+                    method.getServerStreaming(),
+                    ProtobufOptions.elements(method.getOptions())))
             .toList(),
         ProtobufOptions.elements(service.getOptions()));
   }

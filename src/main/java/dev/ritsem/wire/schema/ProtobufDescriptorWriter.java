@@ -111,12 +111,11 @@ final class ProtobufDescriptorWriter {
     for (ReservedElement reserved : message.getReserveds()) {
       built.addAllReservedName(names(reserved));
       ranges(reserved.getValues())
-          .forEach(
-              range ->
-                  built
-                      .addReservedRangeBuilder()
-                      .setStart(range.getFirst())
-                      .setEnd(range.getLast() + 1));
+          .forEach(range ->
+              built
+                  .addReservedRangeBuilder()
+                  .setStart(range.getFirst())
+                  .setEnd(range.getLast() + 1));
     }
     options(message.getOptions(), scope, built::getOptionsBuilder);
     if (isMapEntry(message.getOptions())) {
@@ -128,11 +127,10 @@ final class ProtobufDescriptorWriter {
   /** Whether the options are those of an entry type that a text spells out. */
   static boolean isMapEntry(List<OptionElement> options) {
     return options.stream()
-        .anyMatch(
-            option ->
-                option.getName().equals("map_entry")
-                    && !option.isParenthesized()
-                    && option.getValue().equals("true"));
+        .anyMatch(option ->
+            option.getName().equals("map_entry")
+                && !option.isParenthesized()
+                && option.getValue().equals("true"));
   }
 
   /** An optional field of proto3 has a oneof of its own, behind the declared ones. */
@@ -229,14 +227,12 @@ final class ProtobufDescriptorWriter {
 
   private List<FieldDescriptorProto> extensions(List<ExtendElement> declarations, String scope) {
     return declarations.stream()
-        .flatMap(
-            extend ->
-                extend.getFields().stream()
-                    .map(
-                        field ->
-                            field(field, field.getType(), scope)
-                                .setExtendee(fullName(extend.getName(), scope))
-                                .build()))
+        .flatMap(extend ->
+            extend.getFields().stream()
+                .map(field ->
+                    field(field, field.getType(), scope)
+                        .setExtendee(fullName(extend.getName(), scope))
+                        .build()))
         .toList();
   }
 
@@ -250,12 +246,8 @@ final class ProtobufDescriptorWriter {
     for (ReservedElement reserved : constants.getReserveds()) {
       built.addAllReservedName(names(reserved));
       ranges(reserved.getValues())
-          .forEach(
-              range ->
-                  built
-                      .addReservedRangeBuilder()
-                      .setStart(range.getFirst())
-                      .setEnd(range.getLast()));
+          .forEach(range ->
+              built.addReservedRangeBuilder().setStart(range.getFirst()).setEnd(range.getLast()));
     }
     options(constants.getOptions(), scope, built::getOptionsBuilder);
     return built.build();
@@ -296,9 +288,8 @@ final class ProtobufDescriptorWriter {
   private static List<IntRange> ranges(List<?> values) {
     return values.stream()
         .filter(value -> !(value instanceof String))
-        .map(
-            value ->
-                value instanceof IntRange range ? range : new IntRange((int) value, (int) value))
+        .map(value ->
+            value instanceof IntRange range ? range : new IntRange((int) value, (int) value))
         .toList();
   }
 }

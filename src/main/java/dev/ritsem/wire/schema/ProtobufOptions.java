@@ -113,26 +113,25 @@ final class ProtobufOptions {
     List<OptionElement> elements = new ArrayList<>();
     options
         .getAllFields()
-        .forEach(
-            (field, all) -> {
-              for (Object value : all instanceof List<?> members ? members : List.of(all)) {
-                if (!(value instanceof UninterpretedOption raw)) {
-                  elements.add(
-                      new OptionElement(
-                          field.isExtension() ? field.getFullName() : field.getName(),
-                          Kind.STRING,
-                          value(field, value),
-                          field.isExtension()));
-                } else if (raw.getNameCount() == 1 && raw.hasAggregateValue()) {
-                  elements.add(
-                      new OptionElement(
-                          raw.getName(0).getNamePart(),
-                          Kind.ENUM,
-                          raw.getAggregateValue(),
-                          raw.getName(0).getIsExtension()));
-                }
-              }
-            });
+        .forEach((field, all) -> {
+          for (Object value : all instanceof List<?> members ? members : List.of(all)) {
+            if (!(value instanceof UninterpretedOption raw)) {
+              elements.add(
+                  new OptionElement(
+                      field.isExtension() ? field.getFullName() : field.getName(),
+                      Kind.STRING,
+                      value(field, value),
+                      field.isExtension()));
+            } else if (raw.getNameCount() == 1 && raw.hasAggregateValue()) {
+              elements.add(
+                  new OptionElement(
+                      raw.getName(0).getNamePart(),
+                      Kind.ENUM,
+                      raw.getAggregateValue(),
+                      raw.getName(0).getIsExtension()));
+            }
+          }
+        });
     return elements;
   }
 
@@ -145,11 +144,10 @@ final class ProtobufOptions {
       Map<String, Object> members = new LinkedHashMap<>();
       message
           .getAllFields()
-          .forEach(
-              (member, inner) ->
-                  members.put(
-                      member.isExtension() ? '[' + member.getFullName() + ']' : member.getName(),
-                      value(member, inner)));
+          .forEach((member, inner) ->
+              members.put(
+                  member.isExtension() ? '[' + member.getFullName() + ']' : member.getName(),
+                  value(member, inner)));
       return members;
     }
     if (value instanceof ByteString bytes) {

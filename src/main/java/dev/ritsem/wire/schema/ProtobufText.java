@@ -180,13 +180,10 @@ final class ProtobufText {
 
   private static String ranges(List<?> values) {
     return values.stream()
-        .map(
-            value ->
-                value instanceof IntRange range
-                    ? range.getFirst()
-                        + " to "
-                        + (range.getLast() >= TAG_MAX ? "max" : range.getLast())
-                    : value instanceof String name ? quoted(name) : value.toString())
+        .map(value ->
+            value instanceof IntRange range
+                ? range.getFirst() + " to " + (range.getLast() >= TAG_MAX ? "max" : range.getLast())
+                : value instanceof String name ? quoted(name) : value.toString())
         .collect(Collectors.joining(", "));
   }
 

@@ -59,16 +59,15 @@ public enum SchemaType {
    */
   private long weight(String text) {
     return text.chars()
-        .mapToLong(
-            c ->
-                switch (c) {
-                  case '[' -> 8;
-                  case '{' -> this == PROTOBUF ? 45 : 8;
-                  case ',' -> this == PROTOBUF ? 1 : 5;
-                  case '<' -> this == PROTOBUF ? 60 : 1;
-                  case '=' -> this == PROTOBUF ? 22 : 1;
-                  default -> 1;
-                })
+        .mapToLong(c ->
+            switch (c) {
+              case '[' -> 8;
+              case '{' -> this == PROTOBUF ? 45 : 8;
+              case ',' -> this == PROTOBUF ? 1 : 5;
+              case '<' -> this == PROTOBUF ? 60 : 1;
+              case '=' -> this == PROTOBUF ? 22 : 1;
+              default -> 1;
+            })
         .sum();
   }
 

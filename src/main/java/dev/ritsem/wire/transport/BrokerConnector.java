@@ -106,17 +106,16 @@ public record BrokerConnector(
       CompletableFuture<Channel> result,
       @Nullable Throwable firstFailure) {
     ChannelFuture connecting = bootstrap.connect(candidates.remove());
-    connecting.addListener(
-        done -> {
-          Throwable failure = firstFailure == null ? done.cause() : firstFailure;
-          if (done.isSuccess()) {
-            result.complete(connecting.channel());
-          } else if (candidates.isEmpty()) {
-            result.completeExceptionally(failure);
-          } else {
-            connect(bootstrap, candidates, result, failure);
-          }
-        });
+    connecting.addListener(done -> {
+      Throwable failure = firstFailure == null ? done.cause() : firstFailure;
+      if (done.isSuccess()) {
+        result.complete(connecting.channel());
+      } else if (candidates.isEmpty()) {
+        result.completeExceptionally(failure);
+      } else {
+        connect(bootstrap, candidates, result, failure);
+      }
+    });
   }
 
   private Bootstrap bootstrap(int connectMsMax, EventLoop loop) {

@@ -15,15 +15,14 @@ record ClientTls(Engines engines) implements ConnectionSecurity {
   private static final String ENDPOINT_IDENTIFICATION = "HTTPS";
 
   static ClientTls of(SSLContext context) {
-    return new ClientTls(
-        (host, port) -> {
-          SSLEngine engine = context.createSSLEngine(host, port);
-          engine.setUseClientMode(true);
-          SSLParameters parameters = engine.getSSLParameters();
-          parameters.setEndpointIdentificationAlgorithm(ENDPOINT_IDENTIFICATION);
-          engine.setSSLParameters(parameters);
-          return engine;
-        });
+    return new ClientTls((host, port) -> {
+      SSLEngine engine = context.createSSLEngine(host, port);
+      engine.setUseClientMode(true);
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm(ENDPOINT_IDENTIFICATION);
+      engine.setSSLParameters(parameters);
+      return engine;
+    });
   }
 
   /** Whether a TLS handshake failed because of what one side has shown, and not on the way. */

@@ -222,12 +222,11 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
    * @param frame puts them, from the buffer's position on
    */
   public void send(int bytesMax, Consumer<ByteBuffer> frame) {
-    execute(
-        () -> {
-          if (sender != null && !ended) {
-            sender.write(bytesMax, frame);
-          }
-        });
+    execute(() -> {
+      if (sender != null && !ended) {
+        sender.write(bytesMax, frame);
+      }
+    });
   }
 
   /**
@@ -241,11 +240,10 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
     // The bytes of this turn are still being processed.
     moving
         .eventLoop()
-        .execute(
-            () ->
-                moving
-                    .deregister()
-                    .addListener(left -> loop.register(moving).addListener(arrived -> then.run())));
+        .execute(() ->
+            moving
+                .deregister()
+                .addListener(left -> loop.register(moving).addListener(arrived -> then.run())));
   }
 
   // Events of the channel.
@@ -374,11 +372,10 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
   @Override
   public void resume() {
     eventLoop()
-        .execute(
-            () -> {
-              pausedForMemory = false;
-              resumeReading();
-            });
+        .execute(() -> {
+          pausedForMemory = false;
+          resumeReading();
+        });
   }
 
   /** The receiver may want frames again, or want none now. */
@@ -438,14 +435,13 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
    * connect. The receiver is notified afterwards.
    */
   public void close(String reason) {
-    execute(
-        () -> {
-          if (!isClosed()) {
-            closeReason = reason;
-            faults.accept(reason);
-            close();
-          }
-        });
+    execute(() -> {
+      if (!isClosed()) {
+        closeReason = reason;
+        faults.accept(reason);
+        close();
+      }
+    });
   }
 
   /**
@@ -453,16 +449,15 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
    * already. From any thread.
    */
   public void drop(String reason) {
-    execute(
-        () -> {
-          if (!isClosed()) {
-            closeReason = reason;
-            faults.accept(reason);
-          }
-          if (!ended) {
-            closeAtOnce(channel());
-          }
-        });
+    execute(() -> {
+      if (!isClosed()) {
+        closeReason = reason;
+        faults.accept(reason);
+      }
+      if (!ended) {
+        closeAtOnce(channel());
+      }
+    });
   }
 
   /**

@@ -171,17 +171,16 @@ public final class FrameSender {
     long fileBytes = unsentFileBytes;
     channel
         .write(Unpooled.EMPTY_BUFFER)
-        .addListener(
-            taken -> {
-              measuring = false;
-              unsentBytes -= bytes;
-              unsentFileSlices -= fileSlices;
-              unsentFileBytes -= fileBytes;
-              charge();
-              if (isWorthMeasuring()) {
-                flushLater();
-              }
-            });
+        .addListener(taken -> {
+          measuring = false;
+          unsentBytes -= bytes;
+          unsentFileSlices -= fileSlices;
+          unsentFileBytes -= fileBytes;
+          charge();
+          if (isWorthMeasuring()) {
+            flushLater();
+          }
+        });
   }
 
   /** Releases data that was not written. */

@@ -49,13 +49,12 @@ public final class HandshakeCharge extends ChannelInboundHandlerAdapter {
     HandshakeCharge charge = new HandshakeCharge(tls, hasTasks, memory);
     pipeline.addBefore(pipeline.context(tls).name(), null, charge);
     tls.handshakeFuture()
-        .addListener(
-            handshake -> {
-              if (handshake.isSuccess()) {
-                pipeline.remove(charge);
-                charge.finish();
-              }
-            });
+        .addListener(handshake -> {
+          if (handshake.isSuccess()) {
+            pipeline.remove(charge);
+            charge.finish();
+          }
+        });
     return charge;
   }
 

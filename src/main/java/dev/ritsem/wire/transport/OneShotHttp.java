@@ -77,13 +77,12 @@ public final class OneShotHttp {
       IdleThreads.of("ritsem-http-lookup", LOOKUP_THREADS, WAITING_LOOKUPS_MAX, 0);
 
   private static final Lazy<EventLoop> LOOP =
-      new Lazy<>(
-          () ->
-              new MultiThreadIoEventLoopGroup(
-                      1,
-                      new DefaultThreadFactory("ritsem-http-client", true),
-                      ClosingIoHandler.factory())
-                  .next());
+      new Lazy<>(() ->
+          new MultiThreadIoEventLoopGroup(
+                  1,
+                  new DefaultThreadFactory("ritsem-http-client", true),
+                  ClosingIoHandler.factory())
+              .next());
 
   private final Duration timeout;
   private final int bodyBytesMax;
@@ -238,10 +237,9 @@ public final class OneShotHttp {
       Channel channel = new NioSocketChannel();
       // A channel that fails to register closes itself, and then fails to connect.
       var unused = loop.register(channel);
-      atEnd(
-          () -> {
-            var unusedClosing = channel.close();
-          });
+      atEnd(() -> {
+        var unusedClosing = channel.close();
+      });
       channel.config().setAllocator(UnpooledByteBufAllocator.DEFAULT);
       if (certified != null) {
         channel.pipeline().addLast(defaultTls().encryption(certified));

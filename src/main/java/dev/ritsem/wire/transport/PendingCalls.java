@@ -68,14 +68,13 @@ final class PendingCalls {
     }
     sender
         .handedToSystem()
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                call.answer.complete(new ProduceResponseData());
-              } else {
-                call.answer.completeExceptionally(new DisconnectException(done.cause()));
-              }
-            });
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            call.answer.complete(new ProduceResponseData());
+          } else {
+            call.answer.completeExceptionally(new DisconnectException(done.cause()));
+          }
+        });
   }
 
   /**

@@ -118,15 +118,14 @@ public final class SaslLogin implements AutoCloseable {
         kerberos ? SaslClientAuthenticator.firstPrincipal(manager.subject()) : null;
     String service = kerberos ? nameOf(host) : host;
     SaslClient client =
-        asUser(
-            () ->
-                Sasl.createSaslClient(
-                    new String[] {mechanism},
-                    authorizationId,
-                    manager.serviceName(),
-                    service,
-                    configs,
-                    callbacks));
+        asUser(() ->
+            Sasl.createSaslClient(
+                new String[] {mechanism},
+                authorizationId,
+                manager.serviceName(),
+                service,
+                configs,
+                callbacks));
     if (client == null) {
       throw new SaslException("the JVM has no provider for mechanism " + mechanism);
     }

@@ -45,10 +45,9 @@ record SaslSecurity(
   public CompletionStage<Void> authenticate(Exchange exchange, BrokerAddress broker) {
     return before
         .authenticate(exchange, broker)
-        .thenCompose(
-            done ->
-                exchange.send(
-                    ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism(mechanism)))
+        .thenCompose(done ->
+            exchange.send(
+                ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism(mechanism)))
         // A mechanism may ask another server, or compute for some milliseconds.
         .thenComposeAsync(
             answer -> begin(exchange, broker.host(), (SaslHandshakeResponseData) answer), threads);

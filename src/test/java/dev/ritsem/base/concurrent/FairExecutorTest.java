@@ -94,11 +94,10 @@ class FairExecutorTest {
   private void work(String owner, long ms) {
     timed
         .of(owner)
-        .execute(
-            () -> {
-              nanos += ms * 1_000_000;
-              done.add(owner);
-            });
+        .execute(() -> {
+          nanos += ms * 1_000_000;
+          done.add(owner);
+        });
   }
 
   private void becomeKnown(String owner, long ms) {
@@ -137,14 +136,13 @@ class FairExecutorTest {
     becomeKnown("cheap", 1);
     timed
         .of("slow")
-        .execute(
-            () -> {
-              work("new", 1);
-              work("cheap", 1);
-              work("cheap", 1);
-              runAll();
-              done.add("slow");
-            });
+        .execute(() -> {
+          work("new", 1);
+          work("cheap", 1);
+          work("cheap", 1);
+          runAll();
+          done.add("slow");
+        });
     runAll();
 
     assertThat(done).containsExactly("cheap", "cheap", "slow", "new");
@@ -202,13 +200,12 @@ class FairExecutorTest {
     FairExecutor inOrder = FairExecutor.inOrder(Runnable::run, 1);
     inOrder
         .place("one")
-        .execute(
-            () -> {
-              for (int i = 0; i < 3; i++) {
-                int number = i;
-                inOrder.place("one").execute(() -> done.add("task " + number));
-              }
-            });
+        .execute(() -> {
+          for (int i = 0; i < 3; i++) {
+            int number = i;
+            inOrder.place("one").execute(() -> done.add("task " + number));
+          }
+        });
 
     assertThat(done).containsExactly("task 0", "task 1", "task 2");
   }
@@ -240,10 +237,9 @@ class FairExecutorTest {
   void aFailedTaskMakesRoomForTheNext() {
     for (int i = 0; i < 3; i++) {
       fair.place("one")
-          .execute(
-              () -> {
-                throw new IllegalStateException("on purpose");
-              });
+          .execute(() -> {
+            throw new IllegalStateException("on purpose");
+          });
     }
     add("one", "last");
     while (!handedOn.isEmpty()) {
@@ -271,13 +267,12 @@ class FairExecutorTest {
   @Test
   void aFullTargetShedsTheTasksOfTheOwnerWithTheMost() {
     FairExecutor shedding =
-        FairExecutor.inOrder(
-            task -> {
-              if (handedOn.size() == 4) {
-                throw new RejectedExecutionException();
-              }
-              handedOn.add(task);
-            });
+        FairExecutor.inOrder(task -> {
+          if (handedOn.size() == 4) {
+            throw new RejectedExecutionException();
+          }
+          handedOn.add(task);
+        });
     for (String name : List.of("a0", "a1", "a2", "a3", "a4", "a5", "b0", "b1")) {
       shedding.executeOrShed(name.charAt(0), () -> done.add(name), () -> done.add("not " + name));
     }

@@ -24,10 +24,9 @@ class NewestResultTest {
   }
 
   private CompletionStage<String> use(String result, CompletionStage<Void> turn) {
-    return newest.during(
-        () -> {
-          newest.keep(result);
-          return turn.thenApply(begun -> newest.get());
-        });
+    return newest.during(() -> {
+      newest.keep(result);
+      return turn.thenApply(begun -> newest.get());
+    });
   }
 }

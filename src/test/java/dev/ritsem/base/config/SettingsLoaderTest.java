@@ -249,12 +249,11 @@ class SettingsLoaderTest {
   @Test
   void aZooKeeperSettingIsRejectedWithTheListOfVoters() {
     assertThatNoException()
-        .isThrownBy(
-            () ->
-                new SettingsLoader(NodeSettings.catalogue())
-                    .assignment("zookeeper.connect=zk1:2181")
-                    .assignment("controller.quorum.voters=1@a:1")
-                    .load());
+        .isThrownBy(() ->
+            new SettingsLoader(NodeSettings.catalogue())
+                .assignment("zookeeper.connect=zk1:2181")
+                .assignment("controller.quorum.voters=1@a:1")
+                .load());
   }
 
   @Test

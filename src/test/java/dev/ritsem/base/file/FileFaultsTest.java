@@ -31,9 +31,8 @@ class FileFaultsTest {
             text -> assertThat(text).startsWith("the disk is full (/srv/data/x): "));
     IOException write = new IOException("No space left on device");
     assertThat(FileFaults.find(new UncheckedIOException("Cannot write /srv/data/pid", write)))
-        .hasValueSatisfying(
-            text ->
-                assertThat(text).startsWith("Cannot write /srv/data/pid: the disk is full: free"));
+        .hasValueSatisfying(text ->
+            assertThat(text).startsWith("Cannot write /srv/data/pid: the disk is full: free"));
     assertThat(FileFaults.find(new UncheckedIOException(write)))
         .hasValueSatisfying(text -> assertThat(text).startsWith("the disk is full: free"));
     assertThat(FileFaults.explain(new FileSystemException("/srv/x", null, "Read-only file system")))

@@ -196,12 +196,11 @@ class ClientPatternTest {
     List<String> names = Collections.nCopies(10_000, LONG_NAME);
     ClientPattern pattern = ClientPattern.compile("(a?){1000}b");
 
-    assertInvalid(
-        () ->
-            pattern.select(
-                names,
-                Function.identity(),
-                () -> cpuNanos.getAndAdd(ClientPattern.SELECTION_NANOS_MAX / 3)));
+    assertInvalid(() ->
+        pattern.select(
+            names,
+            Function.identity(),
+            () -> cpuNanos.getAndAdd(ClientPattern.SELECTION_NANOS_MAX / 3)));
     assertThat(cpuNanos.get()).isLessThan(10 * ClientPattern.SELECTION_NANOS_MAX);
   }
 
@@ -214,11 +213,8 @@ class ClientPatternTest {
             },
             () -> 0);
 
-    assertThatThrownBy(
-            () ->
-                busy.select("ada", "a", List.of("a"), Function.identity())
-                    .toCompletableFuture()
-                    .join())
+    assertThatThrownBy(() ->
+            busy.select("ada", "a", List.of("a"), Function.identity()).toCompletableFuture().join())
         .isInstanceOf(CompletionException.class)
         .extracting(fault -> ((WireException) CompletionCause.of(fault)).error())
         .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);

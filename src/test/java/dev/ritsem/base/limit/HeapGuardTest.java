@@ -104,21 +104,20 @@ class HeapGuardTest {
   /** What the steps hold becomes garbage at the end. */
   private boolean completes(int steps, long bytesEach, Runnable step) {
     double before = heap.live;
-    return memory.guarded(
-        () -> {
-          try {
-            for (int i = 0; i < steps; i++) {
-              heap.allocated += bytesEach;
-              step.run();
-              HeapGuard.checkpoint();
-            }
-            return true;
-          } catch (PeakMemory.NoMemoryNow e) {
-            return false;
-          } finally {
-            heap.garbage += heap.live - before;
-            heap.live = before;
-          }
-        });
+    return memory.guarded(() -> {
+      try {
+        for (int i = 0; i < steps; i++) {
+          heap.allocated += bytesEach;
+          step.run();
+          HeapGuard.checkpoint();
+        }
+        return true;
+      } catch (PeakMemory.NoMemoryNow e) {
+        return false;
+      } finally {
+        heap.garbage += heap.live - before;
+        heap.live = before;
+      }
+    });
   }
 }

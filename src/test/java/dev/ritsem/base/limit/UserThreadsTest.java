@@ -38,11 +38,10 @@ class UserThreadsTest {
       int user = i % 50;
       workers
           .of(user)
-          .execute(
-              () -> {
-                clock.advanceMs(1_000);
-                slow.add(user);
-              });
+          .execute(() -> {
+            clock.advanceMs(1_000);
+            slow.add(user);
+          });
     }
     while (slow.size() < 60) {
       threads.remove().run();
@@ -53,11 +52,10 @@ class UserThreadsTest {
       long begunMs = clock.nowMs();
       workers
           .of("light")
-          .execute(
-              () -> {
-                waitedMs.add(clock.nowMs() - begunMs);
-                clock.advanceMs(1);
-              });
+          .execute(() -> {
+            waitedMs.add(clock.nowMs() - begunMs);
+            clock.advanceMs(1);
+          });
       while (waitedMs.size() == step) {
         threads.remove().run();
       }

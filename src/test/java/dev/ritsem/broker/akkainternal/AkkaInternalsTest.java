@@ -99,14 +99,13 @@ class AkkaInternalsTest {
     TestKit probe = new TestKit(first);
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              region.tell(ShardRegion.getCurrentRegionsInstance(), probe.getRef());
-              return !probe
-                  .expectMsgClass(LIMIT, ShardRegion.CurrentRegions.class)
-                  .getRegions()
-                  .isEmpty();
-            });
+        .until(() -> {
+          region.tell(ShardRegion.getCurrentRegionsInstance(), probe.getRef());
+          return !probe
+              .expectMsgClass(LIMIT, ShardRegion.CurrentRegions.class)
+              .getRegions()
+              .isEmpty();
+        });
     ActorRef coordinator = probe.getLastSender();
 
     TestKit watcher = new TestKit(first);
@@ -150,11 +149,10 @@ class AkkaInternalsTest {
   private static void repeat(Runnable tick, Callable<Boolean> done) {
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              tick.run();
-              return done.call();
-            });
+        .until(() -> {
+          tick.run();
+          return done.call();
+        });
   }
 
   private static final class Introducing extends AbstractActor {

@@ -881,12 +881,11 @@ class CoordinatorRuntimeTest {
               ENTITY,
               Action.READ,
               0,
-              Counters.onResponse(
-                  () -> {
-                    allSent.join();
-                    workFor(CoordinatorTurns.TURN.dividedBy(4));
-                    order.add("slow");
-                  })));
+              Counters.onResponse(() -> {
+                allSent.join();
+                workFor(CoordinatorTurns.TURN.dividedBy(4));
+                order.add("slow");
+              })));
     }
     broker.runtime.tell(
         new Counters.Request(
@@ -987,14 +986,13 @@ class CoordinatorRuntimeTest {
     Queue<String> order = new ConcurrentLinkedQueue<>();
 
     CompletionStage<?> round =
-        broker.runtime.collect(
-            counter -> {
-              broker.runtime.tell(
-                  new Counters.Request(
-                      ENTITY, Action.READ, 0, Counters.onResponse(() -> order.add("request"))));
-              workFor(CoordinatorTurns.TURN);
-              return order.add("entity");
-            });
+        broker.runtime.collect(counter -> {
+          broker.runtime.tell(
+              new Counters.Request(
+                  ENTITY, Action.READ, 0, Counters.onResponse(() -> order.add("request"))));
+          workFor(CoordinatorTurns.TURN);
+          return order.add("entity");
+        });
 
     assertThat(round).succeedsWithin(20, TimeUnit.SECONDS);
     assertThat(order).startsWith("entity", "request", "entity");
@@ -1011,11 +1009,10 @@ class CoordinatorRuntimeTest {
     result.complete(
         broker
             .runtime
-            .collect(
-                counter -> {
-                  result.join().completeExceptionally(new TimeoutException());
-                  return asked.add(counter.entityId());
-                })
+            .collect(counter -> {
+              result.join().completeExceptionally(new TimeoutException());
+              return asked.add(counter.entityId());
+            })
             .toCompletableFuture());
 
     assertThat(entityIds()).containsAll(names);

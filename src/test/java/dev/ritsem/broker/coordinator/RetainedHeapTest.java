@@ -199,18 +199,17 @@ class RetainedHeapTest {
   }
 
   private void sync(JoinGroupResult member) {
-    groups.ask(
-        (Answer<SyncGroupResult> reply) ->
-            new SyncGroup(
-                group(),
-                copyOf(member.memberId()),
-                copy(Name.INSTANCE),
-                member.generation(),
-                copy(Name.PROTOCOL_TYPE),
-                copy(Name.PROTOCOL),
-                Map.of(copyOf(member.memberId()), Bytes.EMPTY),
-                false,
-                reply));
+    groups.ask((Answer<SyncGroupResult> reply) ->
+        new SyncGroup(
+            group(),
+            copyOf(member.memberId()),
+            copy(Name.INSTANCE),
+            member.generation(),
+            copy(Name.PROTOCOL_TYPE),
+            copy(Name.PROTOCOL),
+            Map.of(copyOf(member.memberId()), Bytes.EMPTY),
+            false,
+            reply));
   }
 
   @ParameterizedTest
@@ -219,30 +218,28 @@ class RetainedHeapTest {
     longOne = name;
     // The member's request then moves the deadline of a group that exists.
     commit(NO_PRODUCER, 0);
-    checkMembership(
-        epoch ->
-            groups
-                .ask(
-                    (Answer<ConsumerHeartbeatResult> reply) ->
-                        new ConsumerHeartbeat(
-                            1,
-                            group(),
-                            copy(Name.MEMBER),
-                            epoch,
-                            copy(Name.INSTANCE),
-                            copy(Name.RACK),
-                            TIMEOUT_MS,
-                            List.of(topic()),
-                            null,
-                            null,
-                            Map.of(),
-                            copy(Name.CLIENT),
-                            "/127.0.0.1",
-                            topic -> true,
-                            null,
-                            false,
-                            reply))
-                .memberEpoch());
+    checkMembership(epoch ->
+        groups
+            .ask((Answer<ConsumerHeartbeatResult> reply) ->
+                new ConsumerHeartbeat(
+                    1,
+                    group(),
+                    copy(Name.MEMBER),
+                    epoch,
+                    copy(Name.INSTANCE),
+                    copy(Name.RACK),
+                    TIMEOUT_MS,
+                    List.of(topic()),
+                    null,
+                    null,
+                    Map.of(),
+                    copy(Name.CLIENT),
+                    "/127.0.0.1",
+                    topic -> true,
+                    null,
+                    false,
+                    reply))
+            .memberEpoch());
     deleteGroup();
   }
 
@@ -250,21 +247,19 @@ class RetainedHeapTest {
   @EnumSource
   void aShareGroup(Name name) {
     longOne = name;
-    checkMembership(
-        epoch ->
-            groups
-                .ask(
-                    (Answer<ShareHeartbeatResult> reply) ->
-                        new ShareHeartbeat(
-                            group(),
-                            copy(Name.MEMBER),
-                            epoch,
-                            copy(Name.RACK),
-                            List.of(topic()),
-                            copy(Name.CLIENT),
-                            "/127.0.0.1",
-                            reply))
-                .memberEpoch());
+    checkMembership(epoch ->
+        groups
+            .ask((Answer<ShareHeartbeatResult> reply) ->
+                new ShareHeartbeat(
+                    group(),
+                    copy(Name.MEMBER),
+                    epoch,
+                    copy(Name.RACK),
+                    List.of(topic()),
+                    copy(Name.CLIENT),
+                    "/127.0.0.1",
+                    reply))
+            .memberEpoch());
     deleteShareState(TOPIC_ID);
     deleteGroup();
   }
@@ -274,12 +269,9 @@ class RetainedHeapTest {
     longOne = Name.TAG;
     for (int i = 1; i <= 1_000; i++) {
       TopicId id = new TopicId(5, i);
-      groups.ask(
-          (Answer<ShareStateChange> reply) ->
-              new ResetShareState(
-                  group(),
-                  Map.of(id, new TopicPartitions(topic(), new TreeSet<>(Set.of(0)))),
-                  reply));
+      groups.ask((Answer<ShareStateChange> reply) ->
+          new ResetShareState(
+              group(), Map.of(id, new TopicPartitions(topic(), new TreeSet<>(Set.of(0)))), reply));
       deleteShareState(id);
     }
     groups.check("without topics");
@@ -288,9 +280,8 @@ class RetainedHeapTest {
   private void deleteShareState(TopicId id) {
     groups.tell(
         new ShareStateInitialized(group(), Map.of(id, Set.of(0)), Map.of(), new Answer<>()));
-    groups.ask(
-        (Answer<Map<TopicId, TopicPartitions>> reply) ->
-            new DeleteShareStates(group(), null, reply));
+    groups.ask((Answer<Map<TopicId, TopicPartitions>> reply) ->
+        new DeleteShareStates(group(), null, reply));
     groups.tell(new ShareStateDeleted(group(), Set.of(id), new Answer<>()));
   }
 
@@ -298,31 +289,29 @@ class RetainedHeapTest {
   @EnumSource
   void aStreamsGroup(Name name) {
     longOne = name;
-    checkMembership(
-        epoch ->
-            groups
-                .ask(
-                    (Answer<StreamsHeartbeatResult> reply) ->
-                        new StreamsHeartbeat(
-                            group(),
-                            copy(Name.MEMBER),
-                            epoch,
-                            copy(Name.INSTANCE),
-                            copy(Name.RACK),
-                            TIMEOUT_MS,
-                            epoch == 0 ? topology() : null,
-                            copy(Name.PROCESS),
-                            new Endpoint(copy(Name.HOST), 1),
-                            new TreeMap<>(Map.of("zone", copy(Name.TAG))),
-                            AssignedTasks.NONE,
-                            Map.of(),
-                            Map.of(),
-                            0,
-                            false,
-                            copy(Name.CLIENT),
-                            "/127.0.0.1",
-                            reply))
-                .memberEpoch());
+    checkMembership(epoch ->
+        groups
+            .ask((Answer<StreamsHeartbeatResult> reply) ->
+                new StreamsHeartbeat(
+                    group(),
+                    copy(Name.MEMBER),
+                    epoch,
+                    copy(Name.INSTANCE),
+                    copy(Name.RACK),
+                    TIMEOUT_MS,
+                    epoch == 0 ? topology() : null,
+                    copy(Name.PROCESS),
+                    new Endpoint(copy(Name.HOST), 1),
+                    new TreeMap<>(Map.of("zone", copy(Name.TAG))),
+                    AssignedTasks.NONE,
+                    Map.of(),
+                    Map.of(),
+                    0,
+                    false,
+                    copy(Name.CLIENT),
+                    "/127.0.0.1",
+                    reply))
+            .memberEpoch());
     deleteGroup();
   }
 
@@ -380,19 +369,18 @@ class RetainedHeapTest {
   private void commit(long producerId, int partition) {
     boolean transactional = producerId != NO_PRODUCER;
     List<ErrorCode> errors =
-        groups.ask(
-            reply ->
-                new CommitOffsets(
-                    group(),
-                    new CommitterIdentity("", null, -1, transactional, 3),
-                    CommitOffsets.BROKERS_RETENTION,
-                    transactional
-                        ? new ProducerIdAndEpoch(producerId, (short) 0)
-                        : ProducerIdAndEpoch.NONE,
-                    List.of(
-                        new CommitOffsets.Partition(
-                            topic(), TOPIC_ID, partition, 1, -1, "\u0100".repeat(4_096))),
-                    reply));
+        groups.ask(reply ->
+            new CommitOffsets(
+                group(),
+                new CommitterIdentity("", null, -1, transactional, 3),
+                CommitOffsets.BROKERS_RETENTION,
+                transactional
+                    ? new ProducerIdAndEpoch(producerId, (short) 0)
+                    : ProducerIdAndEpoch.NONE,
+                List.of(
+                    new CommitOffsets.Partition(
+                        topic(), TOPIC_ID, partition, 1, -1, "\u0100".repeat(4_096))),
+                reply));
     assertThat(errors).containsExactly(ErrorCode.NONE);
   }
 
@@ -413,9 +401,8 @@ class RetainedHeapTest {
                 new TransactionMeters(new Metrics()),
                 1));
     for (int i = 0; i < 2; i++) {
-      transactions.ask(
-          (Answer<InitTransactionResult> reply) ->
-              new InitTransaction(group(), TIMEOUT_MS, -1, (short) -1, false, false, 7, reply));
+      transactions.ask((Answer<InitTransactionResult> reply) ->
+          new InitTransaction(group(), TIMEOUT_MS, -1, (short) -1, false, false, 7, reply));
       transactions.check("initialized");
     }
     transactions.advance(Duration.ofDays(8));

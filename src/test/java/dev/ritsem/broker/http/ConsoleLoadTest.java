@@ -111,11 +111,10 @@ class ConsoleLoadTest {
 
     response.completeExceptionally(new InvalidRequestException("refused"));
     assertThat(replies)
-        .allSatisfy(
-            reply ->
-                assertThat(reply)
-                    .failsWithin(Duration.ofMinutes(1))
-                    .withThrowableOfType(ExecutionException.class));
+        .allSatisfy(reply ->
+            assertThat(reply)
+                .failsWithin(Duration.ofMinutes(1))
+                .withThrowableOfType(ExecutionException.class));
     assertThat(requests).hasSize(21);
   }
 
@@ -223,18 +222,17 @@ class ConsoleLoadTest {
   void aSearchThatHasEndedIsNotKeptByAClientThatDoesNotRead(boolean isEvicted) {
     List<WeakReference<SchemaDecoder>> decoders = new ArrayList<>();
     HttpRoutes routes =
-        views(
-            user -> {
-              SchemaDecoder decoder =
-                  SchemaDecoder.of(
-                      new RemoteRegistry(REGISTRY, NODE),
-                      Duration.ZERO,
-                      1_000,
-                      MemoryBudget.unlimited(),
-                      clock);
-              decoders.add(new WeakReference<>(decoder));
-              return decoder;
-            });
+        views(user -> {
+          SchemaDecoder decoder =
+              SchemaDecoder.of(
+                  new RemoteRegistry(REGISTRY, NODE),
+                  Duration.ZERO,
+                  1_000,
+                  MemoryBudget.unlimited(),
+                  clock);
+          decoders.add(new WeakReference<>(decoder));
+          return decoder;
+        });
     response.completeExceptionally(new InvalidRequestException("refused"));
     List<EmbeddedChannel> channels = new ArrayList<>();
     for (int i = 0; i < (isEvicted ? 9 : 1); i++) {
@@ -368,12 +366,11 @@ class ConsoleLoadTest {
     read.complete(null);
 
     assertThat(replies)
-        .allSatisfy(
-            reply ->
-                assertThat(reply)
-                    .failsWithin(Duration.ZERO)
-                    .withThrowableOfType(ExecutionException.class)
-                    .withMessageContaining("disconnected"));
+        .allSatisfy(reply ->
+            assertThat(reply)
+                .failsWithin(Duration.ZERO)
+                .withThrowableOfType(ExecutionException.class)
+                .withMessageContaining("disconnected"));
   }
 
   private List<CompletableFuture<HttpReply>> twentyCalls(HttpRoutes routes, String path) {

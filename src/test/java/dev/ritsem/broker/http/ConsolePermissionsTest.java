@@ -134,12 +134,11 @@ class ConsolePermissionsTest {
           case METADATA -> {
             MetadataResponseData metadata = new MetadataResponseData();
             topics()
-                .map(
-                    name ->
-                        new MetadataResponseTopic()
-                            .setName(name)
-                            .setTopicId(new Uuid(1, name.hashCode()))
-                            .setPartitions(List.of(new MetadataResponsePartition().setLeaderId(1))))
+                .map(name ->
+                    new MetadataResponseTopic()
+                        .setName(name)
+                        .setTopicId(new Uuid(1, name.hashCode()))
+                        .setPartitions(List.of(new MetadataResponsePartition().setLeaderId(1))))
                 .forEach(metadata.topics()::add);
             yield metadata;
           }
@@ -154,12 +153,11 @@ class ConsolePermissionsTest {
               new ListGroupsResponseData()
                   .setGroups(
                       Stream.of(GROUP, SECRET_GROUP)
-                          .map(
-                              group ->
-                                  new ListedGroup()
-                                      .setGroupId(group)
-                                      .setGroupState("Stable")
-                                      .setGroupType("consumer"))
+                          .map(group ->
+                              new ListedGroup()
+                                  .setGroupId(group)
+                                  .setGroupState("Stable")
+                                  .setGroupType("consumer"))
                           .toList());
           case OFFSET_FETCH ->
               new OffsetFetchResponseData()
@@ -169,14 +167,13 @@ class ConsolePermissionsTest {
               new ListOffsetsResponseData()
                   .setTopics(
                       topics()
-                          .map(
-                              name ->
-                                  new ListOffsetsTopicResponse()
-                                      .setName(name)
-                                      .setPartitions(
-                                          List.of(
-                                              new ListOffsetsPartitionResponse()
-                                                  .setOffset(asksForStart(request) ? 0 : 10))))
+                          .map(name ->
+                              new ListOffsetsTopicResponse()
+                                  .setName(name)
+                                  .setPartitions(
+                                      List.of(
+                                          new ListOffsetsPartitionResponse()
+                                              .setOffset(asksForStart(request) ? 0 : 10))))
                           .toList());
           case FETCH -> oneRecord((FetchRequestData) request);
           case DESCRIBE_LOG_DIRS -> new DescribeLogDirsResponseData();
@@ -209,13 +206,11 @@ class ConsolePermissionsTest {
         .setGroupId(group)
         .setTopics(
             topics
-                .map(
-                    name ->
-                        new OffsetFetchResponseTopics()
-                            .setName(name)
-                            .setPartitions(
-                                List.of(
-                                    new OffsetFetchResponsePartitions().setCommittedOffset(10))))
+                .map(name ->
+                    new OffsetFetchResponseTopics()
+                        .setName(name)
+                        .setPartitions(
+                            List.of(new OffsetFetchResponsePartitions().setCommittedOffset(10))))
                 .toList());
   }
 
@@ -277,9 +272,8 @@ class ConsolePermissionsTest {
     if (areOffsetsUnknown && response instanceof OffsetFetchResponseData offsets) {
       offsets
           .groups()
-          .forEach(
-              group ->
-                  group.setTopics(List.of()).setErrorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code()));
+          .forEach(group ->
+              group.setTopics(List.of()).setErrorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code()));
     }
     return response instanceof ListGroupsResponseData listed
         ? listed.setGroups(Stream.concat(listed.groups().stream(), moreGroups.stream()).toList())
@@ -477,11 +471,10 @@ class ConsolePermissionsTest {
                 ((List<?>) arguments[1])
                     .stream()
                         .map(action -> ((Action) action).resourcePattern().name())
-                        .map(
-                            name ->
-                                allowed.contains(name)
-                                    ? AuthorizationResult.ALLOWED
-                                    : AuthorizationResult.DENIED)
+                        .map(name ->
+                            allowed.contains(name)
+                                ? AuthorizationResult.ALLOWED
+                                : AuthorizationResult.DENIED)
                         .toList());
   }
 

@@ -116,12 +116,11 @@ class HttpLoginTest {
                 HttpRoute.change(HttpMethod.POST, "/who", "The user.", 1_000)
                     .answer(call -> HttpReply.json(call.json())),
                 HttpRoute.get("/slow", "Holds its worker.")
-                    .answer(
-                        call -> {
-                          begun.countDown();
-                          await(end);
-                          return HttpReply.json("slow");
-                        }),
+                    .answer(call -> {
+                      begun.countDown();
+                      await(end);
+                      return HttpReply.json("slow");
+                    }),
                 HttpRoute.get("/open", "").forEveryone().answer(call -> HttpReply.json("open"))),
             HttpLogin.of(
                 settings,

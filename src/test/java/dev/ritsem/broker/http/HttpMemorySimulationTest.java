@@ -140,11 +140,10 @@ class HttpMemorySimulationTest {
 
     private void assertBodiesAreCharged() {
       Map<String, Long> charged = memory.transients().byOwner();
-      handledBytes.forEach(
-          (user, bytes) ->
-              assertThat(charged.getOrDefault(user, 0L))
-                  .as("charged to %s, for the bodies of its handlers", user)
-                  .isGreaterThanOrEqualTo(bytes));
+      handledBytes.forEach((user, bytes) ->
+          assertThat(charged.getOrDefault(user, 0L))
+              .as("charged to %s, for the bodies of its handlers", user)
+              .isGreaterThanOrEqualTo(bytes));
       clients.forEach(client -> client.assertQueuedBodyWasCharged(charged));
     }
 

@@ -72,33 +72,26 @@ class HttpServerTest {
                 .answer(call -> HttpReply.json(Map.of("topic", call.part("topic")))),
             HttpRoute.change(HttpMethod.PUT, "/api/topics/{topic}", "Sets it.", BODY_BYTES_MAX)
                 .needs(AclOperation.ALTER)
-                .answer(
-                    call ->
-                        HttpReply.json(
-                            Map.of(call.part("topic"), call.json().path("size").asInt()))),
+                .answer(call ->
+                    HttpReply.json(Map.of(call.part("topic"), call.json().path("size").asInt()))),
             HttpRoute.change(HttpMethod.DELETE, "/api/topics/{topic}", "Removes it.", 0)
                 .answer(call -> HttpReply.json(call.part("topic"))),
             HttpRoute.get("/text", "A text.")
                 .option("n", "Its length.")
-                .answer(
-                    call ->
-                        HttpReply.text(
-                            "text/plain", "x".repeat((int) call.number("n", 0, 1_000_000)))),
+                .answer(call ->
+                    HttpReply.text("text/plain", "x".repeat((int) call.number("n", 0, 1_000_000)))),
             HttpRoute.get("/page", "A page.").forEveryone().answer(call -> HttpReply.json("page")),
             HttpRoute.unsafeGet("/api/next", "Moves on.").answer(call -> HttpReply.json("moved")),
             HttpRoute.get("/long", "A long text.")
-                .answer(
-                    call ->
-                        new HttpReply.LongText(
-                            "text/plain",
-                            IntStream.range(0, 3).mapToObj(HttpServerTest::part).iterator(),
-                            0)),
+                .answer(call ->
+                    new HttpReply.LongText(
+                        "text/plain",
+                        IntStream.range(0, 3).mapToObj(HttpServerTest::part).iterator(),
+                        0)),
             HttpRoute.get("/api/unknown", "Nothing.")
-                .answer(
-                    call -> {
-                      throw new WireException(
-                          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no such topic");
-                    }),
+                .answer(call -> {
+                  throw new WireException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no such topic");
+                }),
             HttpRoute.get("/api/state", "A state.")
                 .live(call -> CompletableFuture.completedFuture(Map.of("state", state.get()))));
   }
@@ -146,19 +139,17 @@ class HttpServerTest {
         start(
             new HttpAddress("localhost", 0),
             HttpRoute.get("/slow", "Waits with a response.")
-                .answerLater(
-                    call -> {
-                      call.access().responses().keep(most, /* isOfChange= */ false);
-                      waiting.complete(call.access().responses());
-                      return slow;
-                    }),
+                .answerLater(call -> {
+                  call.access().responses().keep(most, /* isOfChange= */ false);
+                  waiting.complete(call.access().responses());
+                  return slow;
+                }),
             HttpRoute.get("/keep", "Gets two responses.")
-                .answer(
-                    call -> {
-                      call.access().responses().keep(1, call.parameter("change").isPresent());
-                      call.access().responses().keep(1 << 20, /* isOfChange= */ false);
-                      return OK;
-                    }));
+                .answer(call -> {
+                  call.access().responses().keep(1, call.parameter("change").isPresent());
+                  call.access().responses().keep(1 << 20, /* isOfChange= */ false);
+                  return OK;
+                }));
     HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     Function<String, CompletableFuture<Integer>> status =
         path ->
@@ -238,11 +229,10 @@ class HttpServerTest {
         start(
             new HttpAddress("localhost", 0),
             HttpRoute.get("/slow", "A state.")
-                .live(
-                    call -> {
-                      begun.release();
-                      return state;
-                    }),
+                .live(call -> {
+                  begun.release();
+                  return state;
+                }),
             HttpRoute.get("/fast", "A text.").answer(call -> OK));
     for (int i = 0; i < 256; i++) {
       try (Socket socket = connect(own)) {
@@ -626,11 +616,10 @@ class HttpServerTest {
             new HttpAddress("localhost", 0),
             HttpRoute.get("/health", "").forEveryone().answer(call -> OK),
             HttpRoute.get("/slow", "")
-                .answer(
-                    call -> {
-                      await(end);
-                      return OK;
-                    }));
+                .answer(call -> {
+                  await(end);
+                  return OK;
+                }));
     List<Socket> open = new ArrayList<>();
     try {
       for (int i = 0; i < 5; i++) {

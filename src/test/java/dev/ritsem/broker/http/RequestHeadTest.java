@@ -58,17 +58,15 @@ class RequestHeadTest {
                   HttpRoute.get("/events", "Streams with its request.")
                       .answer(call -> new HttpReply.Events(watched(stream -> call.parts()))),
                   HttpRoute.get("/text", "Sends a long text.")
-                      .answer(
-                          call ->
-                              new HttpReply.LongText(
-                                  "text/plain", watched(List.of("a").iterator()), 1)),
+                      .answer(call ->
+                          new HttpReply.LongText(
+                              "text/plain", watched(List.of("a").iterator()), 1)),
                   HttpRoute.change(HttpMethod.POST, "/body", "Waits.", BODY_BYTES)
                       .answerLater(call -> work),
                   HttpRoute.get("/denied", "Asks for a login.")
-                      .answerLater(
-                          call ->
-                              CompletableFuture.failedFuture(
-                                  new HttpException(HttpException.UNAUTHORIZED, "log in"))))),
+                      .answerLater(call ->
+                          CompletableFuture.failedFuture(
+                              new HttpException(HttpException.UNAUTHORIZED, "log in"))))),
           new HttpUsers(
               HttpLogin.of(
                   NodeSettings.of(Map.of("listeners", "PLAINTEXT://localhost:0")),
@@ -146,12 +144,11 @@ class RequestHeadTest {
     EmbeddedChannel channel = sendToBusyWorkers(request);
 
     long kept =
-        RetainedHeap.growthBy(
-            () -> {
-              channel.writeInbound(
-                  new DefaultLastHttpContent(Unpooled.wrappedBuffer(new byte[BODY_BYTES])));
-              memory.limitTo(1_000);
-            });
+        RetainedHeap.growthBy(() -> {
+          channel.writeInbound(
+              new DefaultLastHttpContent(Unpooled.wrappedBuffer(new byte[BODY_BYTES])));
+          memory.limitTo(1_000);
+        });
 
     assertThat(queued).hasSize(1);
     assertThat(kept).isLessThan(BODY_BYTES / 2);

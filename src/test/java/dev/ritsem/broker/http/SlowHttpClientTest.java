@@ -75,22 +75,18 @@ class SlowHttpClientTest {
                     .answer(call -> HttpReply.text("text/plain", "x".repeat(RESPONSE_BYTES))),
                 HttpRoute.get("/long", "A long text.")
                     .forEveryone()
-                    .answer(
-                        call ->
-                            new HttpReply.LongText(
-                                "text/plain", List.of("x").iterator(), HELD_BYTES)),
+                    .answer(call ->
+                        new HttpReply.LongText("text/plain", List.of("x").iterator(), HELD_BYTES)),
                 HttpRoute.get("/events", "An event.")
                     .forEveryone()
-                    .answer(
-                        call ->
-                            new HttpReply.Events(
-                                stream -> stream.send("event", new byte[RESPONSE_BYTES]))),
+                    .answer(call ->
+                        new HttpReply.Events(
+                            stream -> stream.send("event", new byte[RESPONSE_BYTES]))),
                 HttpRoute.get("/late", "A reply that takes time.").answerLater(call -> late),
                 HttpRoute.get("/fault", "An error.")
-                    .answer(
-                        call -> {
-                          throw HttpException.badRequest("x");
-                        }))),
+                    .answer(call -> {
+                      throw HttpException.badRequest("x");
+                    }))),
         new HttpUsers(
             login,
             new HttpSessions(Seeds.random(1), SystemClock.INSTANCE),

@@ -279,11 +279,10 @@ class TlsOrRedirectTest {
     assertThat(updates).isEqualTo(101);
     assertThat(logged)
         .singleElement()
-        .satisfies(
-            line ->
-                assertThat(line.getArgumentArray()[0])
-                    .asString()
-                    .contains("Closing the connection from", "TLS key updates"));
+        .satisfies(line ->
+            assertThat(line.getArgumentArray()[0])
+                .asString()
+                .contains("Closing the connection from", "TLS key updates"));
     client.finishAndReleaseAll();
   }
 

@@ -97,10 +97,9 @@ class UserTurnsTest {
     HttpRoute refusing =
         turns.of(
             HttpRoute.get("/missing", "Finds nothing.")
-                .answer(
-                    call -> {
-                      throw HttpException.notFound("it");
-                    }));
+                .answer(call -> {
+                  throw HttpException.notFound("it");
+                }));
     assertThat(send(read, "ada", 2)).hasSize(2);
     List<CompletionStage<HttpReply>> waiting = send(refusing, "ada", 3);
 
@@ -111,11 +110,10 @@ class UserTurnsTest {
 
   private HttpRoute slow(HttpRoute.Plan plan) {
     return turns.of(
-        plan.answerLater(
-            call -> {
-              begun.add(new CompletableFuture<>());
-              return begun.get(begun.size() - 1);
-            }));
+        plan.answerLater(call -> {
+          begun.add(new CompletableFuture<>());
+          return begun.get(begun.size() - 1);
+        }));
   }
 
   private static List<CompletionStage<HttpReply>> send(HttpRoute path, String user, int times) {

@@ -160,10 +160,9 @@ class KeyIndexTest extends LogFixture {
     commitRandom(Seeds.random(1), 1);
     assertEqualsModel();
     assertThat(index().tailSize()).isPositive();
-    disk.beforeChange(
-        () -> {
-          throw new UncheckedIOException(new IOException("injected"));
-        });
+    disk.beforeChange(() -> {
+      throw new UncheckedIOException(new IOException("injected"));
+    });
 
     index().spillTail();
 
@@ -311,12 +310,11 @@ class KeyIndexTest extends LogFixture {
   /** From a random change of the disk on, all changes fail. */
   private void failWithinMaintenance(Random random) {
     AtomicInteger left = new AtomicInteger(random.nextInt(20));
-    disk.beforeChange(
-        () -> {
-          if (left.decrementAndGet() < 0) {
-            throw new UncheckedIOException(new IOException("injected"));
-          }
-        });
+    disk.beforeChange(() -> {
+      if (left.decrementAndGet() < 0) {
+        throw new UncheckedIOException(new IOException("injected"));
+      }
+    });
     try {
       maintain();
       if (random.nextBoolean()) {

@@ -168,13 +168,12 @@ class LeaseCoreTest {
   @Test
   void timingsUnderWhichALeaseOutlastsASessionAreRefused() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new ClusterTimings(
-                    Profile.SAFE,
-                    Duration.ofMillis(500),
-                    Duration.ofMillis(2_000),
-                    Duration.ofMillis(1_501)));
+        .isThrownBy(() ->
+            new ClusterTimings(
+                Profile.SAFE,
+                Duration.ofMillis(500),
+                Duration.ofMillis(2_000),
+                Duration.ofMillis(1_501)));
   }
 
   private void hold() {

@@ -60,11 +60,10 @@ class SessionClusterTest {
     assertThat(TopicsImage.of(remote.images.current()).find("a"))
         .as("whoever got the answer finds the topic in its own image")
         .isNotNull();
-    awaitAsserted(
-        () -> {
-          assertThat(nodes).extracting(node -> node.images.current()).containsOnly(image());
-          assertThat(nodes).allSatisfy(node -> assertThat(node.session.held()).isTrue());
-        });
+    awaitAsserted(() -> {
+      assertThat(nodes).extracting(node -> node.images.current()).containsOnly(image());
+      assertThat(nodes).allSatisfy(node -> assertThat(node.session.held()).isTrue());
+    });
   }
 
   @Test
@@ -75,13 +74,12 @@ class SessionClusterTest {
     killed.kill();
     nodes.remove(killed);
 
-    awaitAsserted(
-        () -> {
-          BrokersImage brokers = BrokersImage.of(image());
-          assertThat(brokers.isActive(killed.id)).isFalse();
-          assertThat(nodes).allSatisfy(node -> assertThat(brokers.isActive(node.id)).isTrue());
-          assertThat(nodes).allSatisfy(node -> assertThat(node.session.held()).isTrue());
-        });
+    awaitAsserted(() -> {
+      BrokersImage brokers = BrokersImage.of(image());
+      assertThat(brokers.isActive(killed.id)).isFalse();
+      assertThat(nodes).allSatisfy(node -> assertThat(brokers.isActive(node.id)).isTrue());
+      assertThat(nodes).allSatisfy(node -> assertThat(node.session.held()).isTrue());
+    });
   }
 
   @Test
@@ -108,12 +106,11 @@ class SessionClusterTest {
     cut.link(controller, true);
     cut.link(third, true);
 
-    awaitAsserted(
-        () -> {
-          assertThat(BrokersImage.of(image()).isActive(cut.id)).isTrue();
-          assertThat(cut.session.held()).isTrue();
-          assertThat(cut.images.current()).isEqualTo(image());
-        });
+    awaitAsserted(() -> {
+      assertThat(BrokersImage.of(image()).isActive(cut.id)).isTrue();
+      assertThat(cut.session.held()).isTrue();
+      assertThat(cut.images.current()).isEqualTo(image());
+    });
   }
 
   @Test
@@ -135,12 +132,11 @@ class SessionClusterTest {
     first.stop();
     nodes.remove(first);
 
-    awaitAsserted(
-        () -> {
-          assertThat(nodes).extracting(n -> n.session.held()).containsOnly(true);
-          assertThat(image().controllerEpoch()).isGreaterThan(epoch);
-          assertThat(BrokersImage.of(image()).isActive(first.id)).isFalse();
-        });
+    awaitAsserted(() -> {
+      assertThat(nodes).extracting(n -> n.session.held()).containsOnly(true);
+      assertThat(image().controllerEpoch()).isGreaterThan(epoch);
+      assertThat(BrokersImage.of(image()).isActive(first.id)).isFalse();
+    });
     answer(
         nodes.get(0).controller.ask(new CreateTopics(List.of(NewTopic.withDefaults("b")), false)));
   }
@@ -154,19 +150,17 @@ class SessionClusterTest {
     nodes.remove(first);
     // Replaces the split brain resolver, which is not in this package and downs unreachable
     // members.
-    awaitAsserted(
-        () ->
-            assertThat(nodes).allSatisfy(node -> assertThat(node.unreachable()).contains(address)));
+    awaitAsserted(() ->
+        assertThat(nodes).allSatisfy(node -> assertThat(node.unreachable()).contains(address)));
     Cluster.get(nodes.get(0).system).manager().tell(new Down(address));
 
-    awaitAsserted(
-        () -> {
-          assertThat(nodes).extracting(n -> n.session.held()).containsOnly(true);
-          assertThat(image().controllerId()).isNotEqualTo(first.id);
-          BrokersImage brokers = BrokersImage.of(image());
-          assertThat(brokers.isActive(first.id)).isFalse();
-          assertThat(nodes).allSatisfy(node -> assertThat(brokers.isActive(node.id)).isTrue());
-        });
+    awaitAsserted(() -> {
+      assertThat(nodes).extracting(n -> n.session.held()).containsOnly(true);
+      assertThat(image().controllerId()).isNotEqualTo(first.id);
+      BrokersImage brokers = BrokersImage.of(image());
+      assertThat(brokers.isActive(first.id)).isFalse();
+      assertThat(nodes).allSatisfy(node -> assertThat(brokers.isActive(node.id)).isTrue());
+    });
     assertThat(nodes)
         .as("nobody was fenced in between, not even by the one that went down")
         .allSatisfy(node -> assertThat(node.fencings()).isZero());
@@ -176,10 +170,9 @@ class SessionClusterTest {
   void aNodeWritesTheImageThatItFollows() throws Exception {
     startThree();
 
-    awaitAsserted(
-        () ->
-            assertThat(nodes)
-                .allSatisfy(node -> assertThat(node.written()).contains(node.images.current())));
+    awaitAsserted(() ->
+        assertThat(nodes)
+            .allSatisfy(node -> assertThat(node.written()).contains(node.images.current())));
   }
 
   @Test
@@ -236,15 +229,13 @@ class SessionClusterTest {
     for (SessionNode node : nodes) {
       node.serve();
     }
-    awaitAsserted(
-        () ->
-            assertThat(nodes)
-                .allSatisfy(
-                    node -> {
-                      assertThat(BrokersImage.of(node.images.current()).active()).hasSize(3);
-                      assertThat(node.session.held()).isTrue();
-                      assertThat(node.membersUp()).isEqualTo(3);
-                    }));
+    awaitAsserted(() ->
+        assertThat(nodes)
+            .allSatisfy(node -> {
+              assertThat(BrokersImage.of(node.images.current()).active()).hasSize(3);
+              assertThat(node.session.held()).isTrue();
+              assertThat(node.membersUp()).isEqualTo(3);
+            }));
   }
 
   private SessionNode controllerNode() {

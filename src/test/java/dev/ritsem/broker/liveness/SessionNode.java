@@ -261,12 +261,11 @@ final class SessionNode {
   void serve() throws Exception {
     answer(register());
     answer(session.ready(version -> CompletableFuture.completedFuture(Done.getInstance())));
-    images.subscribe(
-        image -> {
-          if (!BrokersImage.of(image).isActive(id)) {
-            fencings.incrementAndGet();
-          }
-        });
+    images.subscribe(image -> {
+      if (!BrokersImage.of(image).isActive(id)) {
+        fencings.incrementAndGet();
+      }
+    });
   }
 
   /** How often this node saw itself fenced after it had been ready. */

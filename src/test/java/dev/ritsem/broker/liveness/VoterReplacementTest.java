@@ -135,13 +135,10 @@ class VoterReplacementTest {
     for (int before = 5; before >= 0; before--) {
       check(end.minus(CHECK_INTERVAL.multipliedBy(before)))
           .filter(change -> quick.contains(change.voter()))
-          .ifPresent(
-              change ->
-                  assertThat(
-                          change.added()
-                              ? members.add(change.voter())
-                              : members.remove(change.voter()))
-                      .isTrue());
+          .ifPresent(change ->
+              assertThat(
+                      change.added() ? members.add(change.voter()) : members.remove(change.voter()))
+                  .isTrue());
     }
   }
 
@@ -157,10 +154,9 @@ class VoterReplacementTest {
     Optional<VoterChange> change = next.map(Decision::change);
     change
         .filter(one -> !one.added())
-        .ifPresent(
-            one ->
-                assertThat(minute - downSince.getOrDefault(one.voter(), minute))
-                    .isGreaterThanOrEqualTo(LOST_MINUTES));
+        .ifPresent(one ->
+            assertThat(minute - downSince.getOrDefault(one.voter(), minute))
+                .isGreaterThanOrEqualTo(LOST_MINUTES));
     return change;
   }
 
@@ -171,12 +167,11 @@ class VoterReplacementTest {
         1,
         List.copyOf(members),
         members.stream()
-            .map(
-                one -> {
-                  int last = downSince.getOrDefault(one, minute);
-                  long lastMs = last < writerSince ? -1 : Duration.ofMinutes(last).toMillis();
-                  return new VoterStatus(one, new UUID(0, one.value()), true, 1, lastMs, lastMs);
-                })
+            .map(one -> {
+              int last = downSince.getOrDefault(one, minute);
+              long lastMs = last < writerSince ? -1 : Duration.ofMinutes(last).toMillis();
+              return new VoterStatus(one, new UUID(0, one.value()), true, 1, lastMs, lastMs);
+            })
             .toList());
   }
 

@@ -226,14 +226,13 @@ class ExhaustiveRecoveryTest {
       ByteBuffer buffer = ByteBuffer.wrap(damaged);
       return IntStream.range(0, 3)
           .filter(i -> RecordBatch.fits(buffer, positions.get(i)))
-          .anyMatch(
-              i -> {
-                RecordBatch batch = RecordBatch.at(buffer, positions.get(i));
-                return batch.baseOffset() == offsets.get(i)
-                    && batch.hasValidCrc()
-                    && batch.storedCrc()
-                        != RecordBatch.at(ByteBuffer.wrap(bytes), positions.get(i)).storedCrc();
-              });
+          .anyMatch(i -> {
+            RecordBatch batch = RecordBatch.at(buffer, positions.get(i));
+            return batch.baseOffset() == offsets.get(i)
+                && batch.hasValidCrc()
+                && batch.storedCrc()
+                    != RecordBatch.at(ByteBuffer.wrap(bytes), positions.get(i)).storedCrc();
+          });
     }
 
     /**

@@ -32,12 +32,11 @@ class ExtremeConfigsTest extends CompactedLogFixture {
 
   static Stream<Arguments> acceptedExtremes() {
     return TopicSettings.all().stream()
-        .flatMap(
-            setting ->
-                extremesOf(setting)
-                    .map(String::valueOf)
-                    .filter(value -> isAccepted(setting, value))
-                    .map(value -> Arguments.of(setting.name(), value)));
+        .flatMap(setting ->
+            extremesOf(setting)
+                .map(String::valueOf)
+                .filter(value -> isAccepted(setting, value))
+                .map(value -> Arguments.of(setting.name(), value)));
   }
 
   private static Stream<Object> extremesOf(TopicSetting<?> setting) {

@@ -103,24 +103,22 @@ public final class LogComparison {
     log.producers().listing().forEach(listing -> actual.put(listing.producerId(), listing));
     model
         .producers()
-        .forEach(
-            (producerId, expected) -> {
-              ProducerListing listing = actual.get(producerId);
-              if (listing == null) {
-                assertThat(expected.lastBatchOffset)
-                    .as("producer %d is not known", producerId)
-                    .isLessThan(model.logStartOffset);
-                return;
-              }
-              assertThat(listing.producerEpoch()).isEqualTo(expected.epoch);
-              assertThat(listing.transactionFirstOffset())
-                  .isEqualTo(expected.transactionFirstOffset);
-              int lastSequence =
-                  expected.window.isEmpty()
-                      ? -1
-                      : expected.window.get(expected.window.size() - 1).lastSequence();
-              assertThat(listing.lastSequence()).isEqualTo(lastSequence);
-            });
+        .forEach((producerId, expected) -> {
+          ProducerListing listing = actual.get(producerId);
+          if (listing == null) {
+            assertThat(expected.lastBatchOffset)
+                .as("producer %d is not known", producerId)
+                .isLessThan(model.logStartOffset);
+            return;
+          }
+          assertThat(listing.producerEpoch()).isEqualTo(expected.epoch);
+          assertThat(listing.transactionFirstOffset()).isEqualTo(expected.transactionFirstOffset);
+          int lastSequence =
+              expected.window.isEmpty()
+                  ? -1
+                  : expected.window.get(expected.window.size() - 1).lastSequence();
+          assertThat(listing.lastSequence()).isEqualTo(lastSequence);
+        });
     assertThat(model.producers().keySet()).containsAll(actual.keySet());
   }
 

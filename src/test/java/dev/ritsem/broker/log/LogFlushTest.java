@@ -43,13 +43,12 @@ class LogFlushTest {
   /** Begins a flush on another thread; returns when it waits for the disk. */
   private CompletableFuture<Void> flushThatWaits() throws InterruptedException {
     AtomicBoolean first = new AtomicBoolean(true);
-    disk.beforeForce(
-        () -> {
-          if (first.compareAndSet(true, false)) {
-            forcing.countDown();
-            awaitQuietly(mayGoOn);
-          }
-        });
+    disk.beforeForce(() -> {
+      if (first.compareAndSet(true, false)) {
+        forcing.countDown();
+        awaitQuietly(mayGoOn);
+      }
+    });
     CompletableFuture<Void> flush = Background.run(log::flush);
     forcing.await();
     return flush;

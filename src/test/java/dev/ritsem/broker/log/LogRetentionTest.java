@@ -184,11 +184,10 @@ class LogRetentionTest extends LogFixture {
     disk.put(LogFileNames.file(DIRECTORY, 1, LogFileNames.PRODUCER_SNAPSHOT), new byte[3]);
     assertThat(log.applyRetention()).isZero();
 
-    disk.beforeOpen(
-        () -> {
-          disk.beforeOpen(() -> {});
-          assertThat(log.applyRetention()).isZero();
-        });
+    disk.beforeOpen(() -> {
+      disk.beforeOpen(() -> {});
+      assertThat(log.applyRetention()).isZero();
+    });
     log.derivedFiles().rebuild();
 
     assertThat(log.applyRetention()).isOne();

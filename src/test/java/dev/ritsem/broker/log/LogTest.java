@@ -327,9 +327,8 @@ class LogTest extends LogFixture {
     LogRead read = log.view().read(0, 500, true, 3);
     log.truncateTo(0);
 
-    assertThatThrownBy(
-            () ->
-                read.records().transferTo(Channels.newChannel(OutputStream.nullOutputStream()), 0))
+    assertThatThrownBy(() ->
+            read.records().transferTo(Channels.newChannel(OutputStream.nullOutputStream()), 0))
         .isInstanceOf(EOFException.class);
     read.records().release();
   }

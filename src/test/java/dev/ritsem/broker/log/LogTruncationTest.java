@@ -389,12 +389,11 @@ class LogTruncationTest extends LogFixture {
           new OpenState(false, 31, 0, 30).with(dying.log.integrity().manifest(), 0);
       AtomicInteger left = new AtomicInteger(changes);
       SimulatedDisk atDeath = new SimulatedDisk();
-      dying.disk.beforeChange(
-          () -> {
-            if (left.getAndDecrement() == 0) {
-              atDeath.restore(dying.disk);
-            }
-          });
+      dying.disk.beforeChange(() -> {
+        if (left.getAndDecrement() == 0) {
+          atDeath.restore(dying.disk);
+        }
+      });
       dying.log.truncateFullyAndStartAt(offset);
       if (left.get() >= 0) {
         assertThat(changes).isGreaterThan(3);

@@ -63,14 +63,13 @@ class OutdatedWorkTest extends CompactedLogFixture {
     Thread reopening = new Thread(log::abandon);
 
     boolean wasOpenToTheEnd =
-        log.changeFiles(
-            () -> {
-              reopening.start();
-              Patience.await(
-                  "the other thread has ended or waits",
-                  () -> !reopening.isAlive() || reopening.getState() == Thread.State.BLOCKED);
-              return log.isOpen();
-            });
+        log.changeFiles(() -> {
+          reopening.start();
+          Patience.await(
+              "the other thread has ended or waits",
+              () -> !reopening.isAlive() || reopening.getState() == Thread.State.BLOCKED);
+          return log.isOpen();
+        });
     reopening.join();
 
     assertThat(wasOpenToTheEnd).isTrue();

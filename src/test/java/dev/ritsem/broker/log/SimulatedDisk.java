@@ -84,10 +84,8 @@ public final class SimulatedDisk implements Disk {
       dropped.stream()
           .map(sector -> sector * SECTOR_BYTES)
           .filter(from -> from < size)
-          .forEach(
-              from ->
-                  System.arraycopy(
-                      before, from, forced, from, Math.min(SECTOR_BYTES, size - from)));
+          .forEach(from ->
+              System.arraycopy(before, from, forced, from, Math.min(SECTOR_BYTES, size - from)));
     }
 
     /** Returns false if there was nothing to write. */
@@ -360,13 +358,12 @@ public final class SimulatedDisk implements Disk {
   /** Another disk with only the files and bytes that no power loss can take from this one. */
   public synchronized SimulatedDisk durableCopy() {
     SimulatedDisk copy = new SimulatedDisk();
-    files.forEach(
-        (path, inode) -> {
-          if (!unforcedNames.contains(path)) {
-            int changedAt = Arrays.mismatch(inode.forced, inode.content());
-            copy.put(path, changedAt < 0 ? inode.forced : Arrays.copyOf(inode.forced, changedAt));
-          }
-        });
+    files.forEach((path, inode) -> {
+      if (!unforcedNames.contains(path)) {
+        int changedAt = Arrays.mismatch(inode.forced, inode.content());
+        copy.put(path, changedAt < 0 ? inode.forced : Arrays.copyOf(inode.forced, changedAt));
+      }
+    });
     return copy;
   }
 
@@ -506,15 +503,14 @@ public final class SimulatedDisk implements Disk {
     files.remove(from);
     @Nullable Inode replaced = files.put(to, inode);
     unforcedNames.add(to);
-    undoNames.addLast(
-        () -> {
-          files.put(from, inode);
-          if (replaced == null) {
-            files.remove(to);
-          } else {
-            files.put(to, replaced);
-          }
-        });
+    undoNames.addLast(() -> {
+      files.put(from, inode);
+      if (replaced == null) {
+        files.remove(to);
+      } else {
+        files.put(to, replaced);
+      }
+    });
   }
 
   private void renameDirectory(Path from, Path to) throws IOException {

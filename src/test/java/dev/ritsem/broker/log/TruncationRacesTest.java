@@ -33,13 +33,12 @@ class TruncationRacesTest extends LogFixture {
   void aFlushDoesNotLeaveTheRecoveryPointBeyondTheEnd() {
     fill(6);
     AtomicBoolean isFlushing = new AtomicBoolean();
-    disk.beforeOpen(
-        () -> {
-          if (isFlushing.compareAndSet(false, true)) {
-            log.flush();
-            isFlushing.set(false);
-          }
-        });
+    disk.beforeOpen(() -> {
+      if (isFlushing.compareAndSet(false, true)) {
+        log.flush();
+        isFlushing.set(false);
+      }
+    });
 
     log.truncateTo(2);
 

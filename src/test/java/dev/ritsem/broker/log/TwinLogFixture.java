@@ -66,11 +66,10 @@ public abstract class TwinLogFixture extends LogFixture {
   }
 
   public void restart(Runnable meanwhile) {
-    reopenAfter(
-        () -> {
-          log.close();
-          meanwhile.run();
-        });
+    reopenAfter(() -> {
+      log.close();
+      meanwhile.run();
+    });
   }
 
   public void reopenAfter(Runnable closing) {

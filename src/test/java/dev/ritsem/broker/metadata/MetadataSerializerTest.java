@@ -402,16 +402,15 @@ class MetadataSerializerTest {
   @Test
   void skipsFieldsThatALaterVersionAdded() throws Exception {
     byte[] later =
-        map(
-            out -> {
-              out.writeObjectFieldStart("newObject");
-              out.writeStringField("clusterId", "not this one");
-              out.writeEndObject();
-              out.writeStringField("clusterId", "c");
-              out.writeArrayFieldStart("newList");
-              out.writeNumber(1);
-              out.writeEndArray();
-            });
+        map(out -> {
+          out.writeObjectFieldStart("newObject");
+          out.writeStringField("clusterId", "not this one");
+          out.writeEndObject();
+          out.writeStringField("clusterId", "c");
+          out.writeArrayFieldStart("newList");
+          out.writeNumber(1);
+          out.writeEndArray();
+        });
 
     assertThat(serializer.fromBinary(later, "cluster-formatted-1"))
         .isEqualTo(new ClusterFormatted("c"));

@@ -181,9 +181,8 @@ class MetricsReferenceTest {
     JvmMetrics.addTo(jvm);
 
     Map<String, Map<String, String>> file = new Yaml().load(Files.readString(DESCRIPTIONS));
-    file.forEach(
-        (section, texts) ->
-            texts.forEach((name, text) -> descriptions.put(section + " " + name, text)));
+    file.forEach((section, texts) ->
+        texts.forEach((name, text) -> descriptions.put(section + " " + name, text)));
 
     String page =
         INTRODUCTION
@@ -219,9 +218,8 @@ class MetricsReferenceTest {
       field.setAccessible(true);
       Metrics metrics = (Metrics) field.get(node.node());
       // The first sample registers the group counts, of which this is the last.
-      awaitAsserted(
-          () ->
-              assertThat(registered(metrics)).extracting(Metric::beanName).contains("NumOffsets"));
+      awaitAsserted(() ->
+          assertThat(registered(metrics)).extracting(Metric::beanName).contains("NumOffsets"));
       return registered(metrics);
     }
   }
@@ -259,13 +257,11 @@ class MetricsReferenceTest {
           .add(metric);
     }
     StringBuilder page = new StringBuilder();
-    sections.forEach(
-        (heading, rows) -> {
-          page.append("\n### %s\n".formatted(heading));
-          page.append(
-              header("JMX keys", "JMX attributes", "Description", "Prometheus name and type"));
-          rows.values().forEach(attributes -> page.append(metricRow(attributes)));
-        });
+    sections.forEach((heading, rows) -> {
+      page.append("\n### %s\n".formatted(heading));
+      page.append(header("JMX keys", "JMX attributes", "Description", "Prometheus name and type"));
+      rows.values().forEach(attributes -> page.append(metricRow(attributes)));
+    });
     return page.toString();
   }
 
@@ -301,13 +297,12 @@ class MetricsReferenceTest {
         .matcher(scrape)
         .results()
         .filter(family -> !UNIX_ONLY.contains(family.group(1)))
-        .map(
-            family ->
-                row(
-                    code(family.group(1)),
-                    family.group(2),
-                    code(labels(family.group(3))),
-                    describe(section, family.group(1))))
+        .map(family ->
+            row(
+                code(family.group(1)),
+                family.group(2),
+                code(labels(family.group(3))),
+                describe(section, family.group(1))))
         .sorted()
         .collect(
             Collectors.joining("", header("Prometheus name", "Type", "Labels", "Description"), ""));

@@ -62,18 +62,17 @@ class RecentRepliesTest {
     RecentReplies large = new RecentReplies(2_000_000, clock);
 
     long bytes =
-        RetainedHeap.growthBy(
-            () -> {
-              for (int id = 0; id < 30; id++) {
-                List<String> values = Stream.generate(() -> "b".repeat(2)).limit(40_000).toList();
-                RegistryCall call = withId(id);
-                large.add(
-                    new RegistryCall(call.operation(), call.values(), Map.of("x", values), ""),
-                    ada,
-                    ACLS,
-                    SCHEMA);
-              }
-            });
+        RetainedHeap.growthBy(() -> {
+          for (int id = 0; id < 30; id++) {
+            List<String> values = Stream.generate(() -> "b".repeat(2)).limit(40_000).toList();
+            RegistryCall call = withId(id);
+            large.add(
+                new RegistryCall(call.operation(), call.values(), Map.of("x", values), ""),
+                ada,
+                ACLS,
+                SCHEMA);
+          }
+        });
 
     assertThat(bytes).isLessThan(4_000_000);
     assertThat(large.find(withId(0), ada, ACLS)).isNull();
@@ -82,12 +81,11 @@ class RecentRepliesTest {
   @Test
   void aReplyDoesNotKeepTheAclsOfItsTime() {
     long bytes =
-        RetainedHeap.growthBy(
-            () -> {
-              for (int id = 0; id < 4; id++) {
-                replies.add(withId(id), ada, new byte[10_000_000], SCHEMA);
-              }
-            });
+        RetainedHeap.growthBy(() -> {
+          for (int id = 0; id < 4; id++) {
+            replies.add(withId(id), ada, new byte[10_000_000], SCHEMA);
+          }
+        });
 
     assertThat(bytes).isLessThan(5_000_000);
   }

@@ -171,9 +171,8 @@ class RegisteredSchemasTest {
     MemoryBudget.Charge full = leader.memory.charge("eve", MemoryUse.PRODUCERS);
     full.resize(leader.memory.limit());
 
-    assertThatThrownBy(
-            () ->
-                reader.read(batch(1), false, true, FIRST, ada, "ada").toCompletableFuture().join())
+    assertThatThrownBy(() ->
+            reader.read(batch(1), false, true, FIRST, ada, "ada").toCompletableFuture().join())
         .hasCauseInstanceOf(PeakMemory.NoMemoryNow.class);
 
     full.resize(0);
@@ -316,11 +315,10 @@ class RegisteredSchemasTest {
         IntStream.rangeClosed(1, schemas).mapToObj(id -> new NamedSchema(id, null)).toList();
     return reader
         .read(batch(records), false, true, used, ada, "ada")
-        .handle(
-            (errors, failure) ->
-                CompletionCause.ofNullable(failure) instanceof BatchRejected refusal
-                    ? refusal.error() + " " + refusal.getMessage()
-                    : String.valueOf(errors))
+        .handle((errors, failure) ->
+            CompletionCause.ofNullable(failure) instanceof BatchRejected refusal
+                ? refusal.error() + " " + refusal.getMessage()
+                : String.valueOf(errors))
         .toCompletableFuture()
         .orTimeout(60, TimeUnit.SECONDS)
         .join();
@@ -403,13 +401,12 @@ class RegisteredSchemasTest {
     PayloadReader reader =
         new PayloadReader(
             leader.registry(),
-            clock(
-                () -> {
-                  CompletableFuture<?> mine = Objects.requireNonNull(gate.get());
-                  looks.release();
-                  var unused = mine.join();
-                  return 0;
-                }),
+            clock(() -> {
+              CompletableFuture<?> mine = Objects.requireNonNull(gate.get());
+              looks.release();
+              var unused = mine.join();
+              return 0;
+            }),
             1_000_000);
     get(reader.read(batch(1), false, true, FIRST, ada, "ada"));
     looks.drainPermits();
@@ -498,11 +495,10 @@ class RegisteredSchemasTest {
     assertThat(others).noneMatch(CompletableFuture::isDone);
     attempts.runAll();
     assertThat(others)
-        .allSatisfy(
-            errors ->
-                assertThat(errors.getNow(List.of()))
-                    .hasSize(2)
-                    .allMatch(error -> error.toString().contains("integer")));
+        .allSatisfy(errors ->
+            assertThat(errors.getNow(List.of()))
+                .hasSize(2)
+                .allMatch(error -> error.toString().contains("integer")));
   }
 
   @ParameterizedTest
@@ -518,13 +514,12 @@ class RegisteredSchemasTest {
     attempts.runAll();
 
     long growth =
-        RetainedHeap.growthBy(
-            () -> {
-              for (int user = 0; user < 200; user++) {
-                waiting.add(reader.read(large, false, true, FIRST, ada, "eve" + user));
-              }
-              attempts.runQuick();
-            });
+        RetainedHeap.growthBy(() -> {
+          for (int user = 0; user < 200; user++) {
+            waiting.add(reader.read(large, false, true, FIRST, ada, "eve" + user));
+          }
+          attempts.runQuick();
+        });
 
     assertThat(waiting.get(200)).isNotDone();
     assertThat(growth).as("less than a codec's buffers for each").isLessThan(200 * 30_000);

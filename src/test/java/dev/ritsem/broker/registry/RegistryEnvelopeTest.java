@@ -60,10 +60,9 @@ class RegistryEnvelopeTest {
   @Test
   void otherBytesAreRejected() {
     for (int size : new int[] {1, 3_000_000}) {
-      assertThatThrownBy(
-              () ->
-                  RegistryEnvelope.call(
-                      new EnvelopeRequestData().setRequestData(ByteBuffer.allocate(size))))
+      assertThatThrownBy(() ->
+              RegistryEnvelope.call(
+                  new EnvelopeRequestData().setRequestData(ByteBuffer.allocate(size))))
           .isInstanceOfSatisfying(
               WireException.class,
               refusal -> assertThat(refusal.error()).isEqualTo(ErrorCode.INVALID_REQUEST));

@@ -79,7 +79,8 @@ class RegistryOperationsTest {
     String schema =
         """
         {"$schema":"https://json-schema.org/draft/2020-12/schema","description":"%s",
-         "$defs":{"a":{"properties":{%s}}},"prefixItems":[%strue]}"""
+         "$defs":{"a":{"properties":{%s}}},"prefixItems":[%strue]}\
+        """
             .formatted(
                 "[".repeat(350_000),
                 IntStream.range(0, 385)
@@ -114,7 +115,8 @@ class RegistryOperationsTest {
         """
         import "google/protobuf/descriptor.proto";
         extend google.protobuf.FileOptions { repeated int32 %s = 1000; }
-        option (%<s) = [%s0];"""
+        option (%<s) = [%s0];\
+        """
             .formatted("a".repeat(900), "0,".repeat(5_000));
 
     assertThat(registry.post("/subjects/rides-value/versions", protobuf(schema)))
@@ -145,7 +147,8 @@ class RegistryOperationsTest {
         "/config/rides-value",
         """
         {"defaultMetadata": {"properties": {"team": "a", "tier": "1"}},
-         "overrideMetadata": {"properties": {"team": "b"}}}""");
+         "overrideMetadata": {"properties": {"team": "b"}}}\
+        """);
 
     assertThat(registry.register("rides-value", LONG_RIDE)).contains("\"version\":3");
 
@@ -187,7 +190,8 @@ class RegistryOperationsTest {
         "/subjects/rides/versions",
         """
         {"schema": "{\\"type\\":\\"array\\",\\"items\\":\\"Ride\\"}",
-         "references": [{"name": "Ride", "subject": "ride", "version": 1}]}""");
+         "references": [{"name": "Ride", "subject": "ride", "version": 1}]}\
+        """);
 
     assertThat(registry.register("rides", "{\"type\":\"array\",\"items\":" + RIDE + "}"))
         .startsWith("200 {\"id\":2,\"version\":1,");

@@ -222,10 +222,9 @@ class RegistryRecordFormatTest {
       machine.replay(event(format, version, "\\\"int\\\""), CoordinatorStateMachine.NO_PRODUCER);
     }
 
-    assertThatThrownBy(
-            () ->
-                machine.replay(
-                    event(format, 10, "x".repeat(10_000)), CoordinatorStateMachine.NO_PRODUCER))
+    assertThatThrownBy(() ->
+            machine.replay(
+                event(format, 10, "x".repeat(10_000)), CoordinatorStateMachine.NO_PRODUCER))
         .hasMessageContaining("exceed 10,000 bytes", "increase the nodes' heap size");
   }
 

@@ -76,10 +76,9 @@ class RegistryStateMachineTest {
     try (CapturedLog log =
         new CapturedLog("dev.ritsem.broker.coordinator.StateMachineCore", Level.ERROR)) {
       for (int i = 0; i < 30; i++) {
-        tell(
-            state -> {
-              throw new IllegalStateException("a bug");
-            });
+        tell(state -> {
+          throw new IllegalStateException("a bug");
+        });
       }
       assertThat(log.lines())
           .hasSize(10)

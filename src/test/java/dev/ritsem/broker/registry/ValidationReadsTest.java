@@ -113,13 +113,11 @@ class ValidationReadsTest {
   @Test
   void referencesThatHaveGrownAreNotSent() {
     registry.register("part", "\"float\"");
-    registry.meanwhile(
-        () -> {
-          registry.delete("/subjects/part");
-          registry.delete("/subjects/part?permanent=true");
-          registry.register(
-              "part", "{\"type\":\"int\",\"a\":\"%s\"}".formatted("a".repeat(900_000)));
-        });
+    registry.meanwhile(() -> {
+      registry.delete("/subjects/part");
+      registry.delete("/subjects/part?permanent=true");
+      registry.register("part", "{\"type\":\"int\",\"a\":\"%s\"}".formatted("a".repeat(900_000)));
+    });
     String references =
         Stream.of("a", "b", "c", "d", "e")
             .map("{\"name\":\"%s\",\"subject\":\"part\",\"version\":1}"::formatted)

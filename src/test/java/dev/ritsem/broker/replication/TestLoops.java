@@ -22,14 +22,12 @@ public final class TestLoops implements AfterEachCallback {
   public static TestLoops of(int count) {
     return new TestLoops(
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    Executors.newSingleThreadExecutor(
-                        task -> {
-                          Thread thread = new Thread(task, "test-loop-" + i);
-                          thread.setDaemon(true);
-                          return thread;
-                        }))
+            .mapToObj(i ->
+                Executors.newSingleThreadExecutor(task -> {
+                  Thread thread = new Thread(task, "test-loop-" + i);
+                  thread.setDaemon(true);
+                  return thread;
+                }))
             .toList());
   }
 

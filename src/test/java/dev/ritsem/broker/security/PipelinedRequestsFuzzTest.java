@@ -241,14 +241,13 @@ class PipelinedRequestsFuzzTest {
       } catch (EOFException | SocketException e) {
         assertThat(closed).as("the server closed the connection after %d", answered).isTrue();
       }
-      SERVED.users.forEach(
-          (id, served) -> {
-            if (id / IDS == firstId / IDS) {
-              assertThat(expected)
-                  .as("request %d served for %s", id, served)
-                  .contains(new Expected(ApiKeys.METADATA, id, served));
-            }
-          });
+      SERVED.users.forEach((id, served) -> {
+        if (id / IDS == firstId / IDS) {
+          assertThat(expected)
+              .as("request %d served for %s", id, served)
+              .contains(new Expected(ApiKeys.METADATA, id, served));
+        }
+      });
     }
 
     void close() {

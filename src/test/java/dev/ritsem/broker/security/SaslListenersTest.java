@@ -118,10 +118,9 @@ class SaslListenersTest {
 
     assertThat(broker.ofConnections("CLOSED", "successful-authentication-total"))
         .isGreaterThan(accepted);
-    awaitAsserted(
-        () ->
-            assertThat(broker.ofConnections("CLOSED", "failed-authentication-total"))
-                .isGreaterThan(rejected));
+    awaitAsserted(() ->
+        assertThat(broker.ofConnections("CLOSED", "failed-authentication-total"))
+            .isGreaterThan(rejected));
     assertThat(broker.ofConnections("OPEN", "successful-authentication-total")).isZero();
     assertThat(broker.ofConnections("OPEN", "connection-creation-total")).isPositive();
   }

@@ -9,11 +9,10 @@ class SecurityConfigDefinitionsTest {
   @Test
   void eachConfigOfKafkasBrokersHasItsTypeAndDefault() {
     assertThat(BrokerSecurityConfigs.CONFIG_DEF.configKeys())
-        .allSatisfy(
-            (name, kafka) ->
-                assertThat(SecurityConfigDefinitions.ALL.configKeys().get(name))
-                    .as(name)
-                    .extracting("type", "defaultValue")
-                    .containsExactly(kafka.type, kafka.defaultValue));
+        .allSatisfy((name, kafka) ->
+            assertThat(SecurityConfigDefinitions.ALL.configKeys().get(name))
+                .as(name)
+                .extracting("type", "defaultValue")
+                .containsExactly(kafka.type, kafka.defaultValue));
   }
 }

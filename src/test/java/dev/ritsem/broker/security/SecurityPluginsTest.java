@@ -112,11 +112,10 @@ class SecurityPluginsTest {
     public List<AuthorizationResult> authorize(
         AuthorizableRequestContext request, List<Action> actions) {
       return actions.stream()
-          .map(
-              action ->
-                  action.resourcePattern().name().equals("payroll")
-                      ? AuthorizationResult.DENIED
-                      : super.authorize(request, List.of(action)).get(0))
+          .map(action ->
+              action.resourcePattern().name().equals("payroll")
+                  ? AuthorizationResult.DENIED
+                  : super.authorize(request, List.of(action)).get(0))
           .toList();
     }
   }

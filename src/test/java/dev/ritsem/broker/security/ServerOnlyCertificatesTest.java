@@ -24,9 +24,8 @@ class ServerOnlyCertificatesTest {
                 .certificate();
 
     for (String host : List.of("A.kafka.example", "0:0:0:0:0:0:0:1")) {
-      assertThatCode(
-              () ->
-                  new ServerOnlyCertificates(List.of(host), name -> false).requireNode(certificate))
+      assertThatCode(() ->
+              new ServerOnlyCertificates(List.of(host), name -> false).requireNode(certificate))
           .doesNotThrowAnyException();
     }
     List<String> others = List.of("kafka.example", "a.b.kafka.example", "127.0.0.1");

@@ -165,11 +165,10 @@ class TlsListenersTest {
    */
   private static void assertLogged(ThrowingRunnable attempt, Consumer<String> line) {
     try (CapturedLog log = new CapturedLog(SERVER_LOG)) {
-      awaitAsserted(
-          () -> {
-            attempt.run();
-            assertThat(log.lines()).anySatisfy(line);
-          });
+      awaitAsserted(() -> {
+        attempt.run();
+        assertThat(log.lines()).anySatisfy(line);
+      });
     }
   }
 
@@ -260,11 +259,10 @@ class TlsListenersTest {
               "listener.name.jks.ssl.keystore.password", "listener.name.text.ssl.keystore.key");
       assertThat(entries)
           .filteredOn(entry -> entry.name().matches(".*(password|keystore.key)"))
-          .allSatisfy(
-              entry -> {
-                assertThat(entry.isSensitive()).isTrue();
-                assertThat(entry.value()).isNull();
-              });
+          .allSatisfy(entry -> {
+            assertThat(entry.isSensitive()).isTrue();
+            assertThat(entry.value()).isNull();
+          });
       assertThat(entries.toString()).doesNotContain(PASSWORD).doesNotContain("PRIVATE");
     }
   }

@@ -164,11 +164,10 @@ class ConnectionFloodTest {
 
   private void block(EventLoop loop) {
     CompletableFuture<Void> blocked = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          blocked.complete(null);
-          loopsGoOn.join();
-        });
+    loop.execute(() -> {
+      blocked.complete(null);
+      loopsGoOn.join();
+    });
     blocked.join();
   }
 

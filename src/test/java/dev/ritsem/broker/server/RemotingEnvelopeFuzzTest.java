@@ -133,11 +133,10 @@ class RemotingEnvelopeFuzzTest {
             Adapter.toClassic(
                 Adapter.spawn(
                     system,
-                    Behaviors.<String>receiveMessage(
-                        text -> {
-                          arrived.complete(text);
-                          return Behaviors.stopped();
-                        }),
+                    Behaviors.<String>receiveMessage(text -> {
+                      arrived.complete(text);
+                      return Behaviors.stopped();
+                    }),
                     "witness" + origin)));
     shakeHands(link, WITNESS);
     write(link, new ArteryFrame(WITNESS, STRINGS, "", witness, "").envelope(new byte[] {'!'}));

@@ -136,11 +136,10 @@ class SocketServerTest {
       held.context()
           .connection()
           .eventLoop()
-          .execute(
-              () -> {
-                clock.advanceMs(500);
-                held.reply().send(new MetadataResponseData());
-              });
+          .execute(() -> {
+            clock.advanceMs(500);
+            held.reply().send(new MetadataResponseData());
+          });
       client.receive(ApiKeys.METADATA, METADATA_VERSION);
       client.receive(ApiKeys.API_VERSIONS, 0);
 
@@ -326,9 +325,8 @@ class SocketServerTest {
       Connection connection = waiting.context().connection();
       connection
           .eventLoop()
-          .submit(
-              () ->
-                  connection.onNextRequest(() -> waiting.reply().send(new MetadataResponseData())))
+          .submit(() ->
+              connection.onNextRequest(() -> waiting.reply().send(new MetadataResponseData())))
           .get(60, TimeUnit.SECONDS);
       client.send(ApiKeys.METADATA, METADATA_VERSION, new MetadataRequestData());
       assertThat(client.receive(ApiKeys.METADATA, METADATA_VERSION).correlationId()).isEqualTo(1);
@@ -391,12 +389,11 @@ class SocketServerTest {
           .context()
           .connection()
           .eventLoop()
-          .execute(
-              () ->
-                  waiting
-                      .context()
-                      .connection()
-                      .onClose(() -> waiting.reply().send(new MetadataResponseData())));
+          .execute(() ->
+              waiting
+                  .context()
+                  .connection()
+                  .onClose(() -> waiting.reply().send(new MetadataResponseData())));
       CompletionStage<Void> stopped = fixture.server.stop(Duration.ofSeconds(60));
       working.reply().send(new MetadataResponseData());
       assertThat(client.receive(ApiKeys.METADATA, METADATA_VERSION).correlationId()).isEqualTo(1);
@@ -439,9 +436,8 @@ class SocketServerTest {
       assertThatThrownBy(() -> Listener.parse(wrong, List.of(), map, List.of()))
           .isInstanceOf(SettingsException.class);
     }
-    assertThatThrownBy(
-            () ->
-                Listener.parse(List.of("PLAINTEXT://:1"), List.of("INSIDE://h:1"), map, List.of()))
+    assertThatThrownBy(() ->
+            Listener.parse(List.of("PLAINTEXT://:1"), List.of("INSIDE://h:1"), map, List.of()))
         .isInstanceOf(SettingsException.class);
     assertThat(Listener.areAdvertisable(List.of("PLAINTEXT://0.0.0.0:1"))).isFalse();
     assertThat(Listener.areWellFormed(List.of("PLAINTEXT://h:70000"))).isFalse();

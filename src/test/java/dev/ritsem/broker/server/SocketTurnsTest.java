@@ -91,11 +91,10 @@ class SocketTurnsTest {
                 rounds
                     .of(loop)
                     .place(isUser ? USER : LongRounds.BEFORE_LOGIN, name)
-                    .execute(
-                        () -> {
-                          order.add(name);
-                          received.release();
-                        });
+                    .execute(() -> {
+                      order.add(name);
+                      received.release();
+                    });
               }
             })
         .get();

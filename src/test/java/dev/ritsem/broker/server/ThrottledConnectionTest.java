@@ -69,11 +69,10 @@ class ThrottledConnectionTest {
       Reply first = handler.next().reply();
       Reply second = handler.next().reply();
 
-      second.sendLazily(
-          () -> {
-            clock.advanceMs(103);
-            return new MetadataResponseData();
-          });
+      second.sendLazily(() -> {
+        clock.advanceMs(103);
+        return new MetadataResponseData();
+      });
       first.send(new MetadataResponseData());
 
       // At 1%, 103 ms of work need 10,300 ms. The window has grown to 10,103 ms meanwhile.

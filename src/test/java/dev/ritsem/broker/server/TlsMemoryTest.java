@@ -193,15 +193,14 @@ class TlsMemoryTest {
             ApiKeys.API_VERSIONS, (short) 0, 1, "c".repeat(1_000), new ApiVersionsRequestData());
 
     IOException failure =
-        catchIOException(
-            () -> {
-              while (request.hasRemaining()) {
-                byte[] part = new byte[Math.min(recordBytes, request.remaining())];
-                request.get(part);
-                client.getOutputStream().write(part);
-              }
-              readResponse(client);
-            });
+        catchIOException(() -> {
+          while (request.hasRemaining()) {
+            byte[] part = new byte[Math.min(recordBytes, request.remaining())];
+            request.get(part);
+            client.getOutputStream().write(part);
+          }
+          readResponse(client);
+        });
 
     assertThat(failure == null).isEqualTo(isAnswered);
   }
@@ -223,11 +222,10 @@ class TlsMemoryTest {
       clients.add(client);
       // Its own connection may be the one that is closed.
       var unused =
-          catchIOException(
-              () -> {
-                ask(client);
-                socket.getOutputStream().write(incomplete);
-              });
+          catchIOException(() -> {
+            ask(client);
+            socket.getOutputStream().write(incomplete);
+          });
     }
 
     await("some are closed", () -> server().counters().connectionsClosedFaulty() > 0);

@@ -49,32 +49,30 @@ class ErrorContainmentTest {
   }
 
   private static Behavior<Error> parent(ActorRef<Throwable> causes) {
-    return Behaviors.setup(
-        context -> {
-          ActorRef<Error> child =
-              context.spawn(
-                  ErrorContainment.of(
-                      Behaviors.<Error>receiveMessage(
-                          error -> {
-                            throw error;
-                          })),
-                  "child",
-                  ActorDispatchers.eventLoop(0));
-          context.watch(child);
-          return Behaviors.receive(Error.class)
-              .onMessage(
-                  Error.class,
-                  error -> {
-                    child.tell(error);
-                    return Behaviors.same();
-                  })
-              .onSignal(
-                  ChildFailed.class,
-                  failed -> {
-                    causes.tell(failed.getCause());
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<Error> child =
+          context.spawn(
+              ErrorContainment.of(
+                  Behaviors.<Error>receiveMessage(error -> {
+                    throw error;
+                  })),
+              "child",
+              ActorDispatchers.eventLoop(0));
+      context.watch(child);
+      return Behaviors.receive(Error.class)
+          .onMessage(
+              Error.class,
+              error -> {
+                child.tell(error);
+                return Behaviors.same();
+              })
+          .onSignal(
+              ChildFailed.class,
+              failed -> {
+                causes.tell(failed.getCause());
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 }

@@ -156,13 +156,12 @@ class DeletionCheckTest extends TieredPartitionInMemory {
 
   @Test
   void aSlowScanDoesNotEraseTheDamageThatALaterOneHasFound() throws Exception {
-    remote.damage(
-        intact -> {
-          remote.damage(content -> content);
-          damage(0);
-          assertThatNoException().isThrownBy(() -> scans.verify(copied.get(0)));
-          return intact;
-        });
+    remote.damage(intact -> {
+      remote.damage(content -> content);
+      damage(0);
+      assertThatNoException().isThrownBy(() -> scans.verify(copied.get(0)));
+      return intact;
+    });
 
     scans.verify(copied.get(0));
 
@@ -174,13 +173,12 @@ class DeletionCheckTest extends TieredPartitionInMemory {
     remote.damage(content -> new byte[content.length]);
     scans.verify(copied.get(0));
     List<OffsetRange> found = damageInFirstObject();
-    remote.damage(
-        intact -> {
-          remote.damage(content -> new byte[content.length]);
-          assertThatNoException().isThrownBy(() -> scans.verify(copied.get(0)));
-          remote.damage(content -> content);
-          return intact;
-        });
+    remote.damage(intact -> {
+      remote.damage(content -> new byte[content.length]);
+      assertThatNoException().isThrownBy(() -> scans.verify(copied.get(0)));
+      remote.damage(content -> content);
+      return intact;
+    });
 
     scans.verify(copied.get(0));
 
@@ -198,10 +196,9 @@ class DeletionCheckTest extends TieredPartitionInMemory {
   @Test
   void nothingIsDeletedWhileTheStorageFails() {
     waitForADay();
-    remote.damage(
-        content -> {
-          throw new IllegalStateException("as tested");
-        });
+    remote.damage(content -> {
+      throw new IllegalStateException("as tested");
+    });
     assertThat(log.applyRetention()).isZero();
 
     remote.damage(content -> content);

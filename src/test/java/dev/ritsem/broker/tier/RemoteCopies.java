@@ -246,28 +246,26 @@ final class RemoteCopies {
     @Override
     public Optional<CustomMetadata> copyLogSegmentData(
         RemoteLogSegmentMetadata segment, LogSegmentData data) throws RemoteStorageException {
-      storageStep(
-          () -> {
-            try {
-              Map<String, byte[]> files = new HashMap<>();
-              files.put("records", Files.readAllBytes(data.logSegment()));
-              files.put(IndexType.OFFSET.name(), Files.readAllBytes(data.offsetIndex()));
-              files.put(IndexType.TIMESTAMP.name(), Files.readAllBytes(data.timeIndex()));
-              if (data.transactionIndex().isPresent()) {
-                files.put(
-                    IndexType.TRANSACTION.name(),
-                    Files.readAllBytes(data.transactionIndex().get()));
-              }
-              if (late) {
-                late = false;
-                lateCopies.add(() -> objects.put(segment.remoteLogSegmentId(), files));
-                throw new Killed();
-              }
-              objects.put(segment.remoteLogSegmentId(), files);
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
+      storageStep(() -> {
+        try {
+          Map<String, byte[]> files = new HashMap<>();
+          files.put("records", Files.readAllBytes(data.logSegment()));
+          files.put(IndexType.OFFSET.name(), Files.readAllBytes(data.offsetIndex()));
+          files.put(IndexType.TIMESTAMP.name(), Files.readAllBytes(data.timeIndex()));
+          if (data.transactionIndex().isPresent()) {
+            files.put(
+                IndexType.TRANSACTION.name(), Files.readAllBytes(data.transactionIndex().get()));
+          }
+          if (late) {
+            late = false;
+            lateCopies.add(() -> objects.put(segment.remoteLogSegmentId(), files));
+            throw new Killed();
+          }
+          objects.put(segment.remoteLogSegmentId(), files);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
       return Optional.empty();
     }
 
@@ -356,31 +354,29 @@ final class RemoteCopies {
 
     @Override
     public CompletableFuture<Void> addRemoteLogSegmentMetadata(RemoteLogSegmentMetadata segment) {
-      step(
-          () -> {
-            records.add(segment);
-            known.put(segment.remoteLogSegmentId(), segment);
-          });
+      step(() -> {
+        records.add(segment);
+        known.put(segment.remoteLogSegmentId(), segment);
+      });
       return CompletableFuture.completedFuture(null);
     }
 
     @Override
     public CompletableFuture<Void> updateRemoteLogSegmentMetadata(
         RemoteLogSegmentMetadataUpdate update) {
-      step(
-          () -> {
-            records.add(update);
-            RemoteLogSegmentMetadata old = known.get(update.remoteLogSegmentId());
-            if (old != null && old.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
-              deletedUpTo = Math.max(deletedUpTo, old.endOffset() + 1);
-            }
-            if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
-              known.remove(update.remoteLogSegmentId());
-            } else {
-              known.computeIfPresent(
-                  update.remoteLogSegmentId(), (id, before) -> before.createWithUpdates(update));
-            }
-          });
+      step(() -> {
+        records.add(update);
+        RemoteLogSegmentMetadata old = known.get(update.remoteLogSegmentId());
+        if (old != null && old.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+          deletedUpTo = Math.max(deletedUpTo, old.endOffset() + 1);
+        }
+        if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
+          known.remove(update.remoteLogSegmentId());
+        } else {
+          known.computeIfPresent(
+              update.remoteLogSegmentId(), (id, before) -> before.createWithUpdates(update));
+        }
+      });
       return CompletableFuture.completedFuture(null);
     }
 

@@ -168,10 +168,9 @@ class RemoteVerificationTest extends TieredPartitionInMemory {
   @Test
   void aStorageThatFailsIsNeitherDamagedNorVerified() throws Exception {
     work(leader);
-    remote.damage(
-        content -> {
-          throw new IllegalStateException("as tested");
-        });
+    remote.damage(content -> {
+      throw new IllegalStateException("as tested");
+    });
 
     assertThatThrownBy(this::verify).hasRootCauseMessage("as tested");
 

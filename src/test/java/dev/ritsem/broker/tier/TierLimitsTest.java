@@ -130,16 +130,15 @@ class TierLimitsTest {
         };
     StorageCalls calls = new StorageCalls(fast);
     try {
-      assertThatThrownBy(
-              () ->
-                  calls.run(
-                      0,
-                      () -> {
-                        while (!Thread.currentThread().isInterrupted()) {
-                          LockSupport.park();
-                        }
-                        return 1;
-                      }))
+      assertThatThrownBy(() ->
+              calls.run(
+                  0,
+                  () -> {
+                    while (!Thread.currentThread().isInterrupted()) {
+                      LockSupport.park();
+                    }
+                    return 1;
+                  }))
           .isInstanceOf(InterruptedIOException.class)
           .hasMessageContaining("did not respond in 60 s");
       assertThat(calls.run(0, () -> Thread.currentThread().isInterrupted())).isFalse();

@@ -429,13 +429,12 @@ class TierQueuesTest extends TieredPartitionInMemory {
   @Test
   void aFullQueueShedsTheNewestTaskOfTheBusiestPrefix() {
     PrefixExecutor queue =
-        new PrefixExecutor(
-            task -> {
-              if (tasks.size() == 3) {
-                throw new RejectedExecutionException();
-              }
-              tasks.add(task);
-            });
+        new PrefixExecutor(task -> {
+          if (tasks.size() == 3) {
+            throw new RejectedExecutionException();
+          }
+          tasks.add(task);
+        });
     List<String> run = new ArrayList<>();
     List<String> shed = new ArrayList<>();
     for (String topic :

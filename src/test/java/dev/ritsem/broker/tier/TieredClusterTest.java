@@ -59,11 +59,10 @@ class TieredClusterTest {
               "file.delete.delay.ms", "1",
               "local.retention.bytes", "200000"));
       produce(cluster, 0, RECORDS);
-      awaitAsserted(
-          () -> {
-            assertThat(offset(admin, OffsetSpec.latestTiered())).isGreaterThan(RECORDS - 70);
-            assertThat(offset(admin, OffsetSpec.earliestLocal())).isGreaterThan(200);
-          });
+      awaitAsserted(() -> {
+        assertThat(offset(admin, OffsetSpec.latestTiered())).isGreaterThan(RECORDS - 70);
+        assertThat(offset(admin, OffsetSpec.earliestLocal())).isGreaterThan(200);
+      });
       int first = cluster.leader("orders", 0);
       int second = first % 3 + 1;
 
@@ -72,15 +71,14 @@ class TieredClusterTest {
               Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(first, second)))))
           .all()
           .get(LIMIT_S, TimeUnit.SECONDS);
-      awaitAsserted(
-          () ->
-              assertThat(
-                      admin
-                          .describeTopics(List.of("orders"))
-                          .allTopicNames()
-                          .get(LIMIT_S, TimeUnit.SECONDS)
-                          .values())
-                  .allSatisfy(topic -> assertThat(topic.partitions().get(0).isr()).hasSize(2)));
+      awaitAsserted(() ->
+          assertThat(
+                  admin
+                      .describeTopics(List.of("orders"))
+                      .allTopicNames()
+                      .get(LIMIT_S, TimeUnit.SECONDS)
+                      .values())
+              .allSatisfy(topic -> assertThat(topic.partitions().get(0).isr()).hasSize(2)));
 
       // The leader still has 200 KB, which the new replica does not need.
       assertThat(bytes(admin, second)).isLessThan(60_000).isLessThan(bytes(admin, first) / 2);
@@ -176,13 +174,12 @@ class TieredClusterTest {
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(List.of(ORDERS));
       consumer.seek(ORDERS, 0);
-      awaitAsserted(
-          () -> {
-            for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
-              keys.add(record.key());
-            }
-            assertThat(keys).hasSizeGreaterThanOrEqualTo(count);
-          });
+      awaitAsserted(() -> {
+        for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
+          keys.add(record.key());
+        }
+        assertThat(keys).hasSizeGreaterThanOrEqualTo(count);
+      });
     }
     return keys;
   }

@@ -152,14 +152,12 @@ class TieredTopicTest {
       consumer.assign(List.of(ORDERS));
       consumer.seek(ORDERS, offset);
       waiting()
-          .until(
-              () -> {
-                for (ConsumerRecord<String, String> record :
-                    consumer.poll(Duration.ofMillis(100))) {
-                  keys.add(record.key());
-                }
-                return keys.size() >= count;
-              });
+          .until(() -> {
+            for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
+              keys.add(record.key());
+            }
+            return keys.size() >= count;
+          });
     }
     return keys;
   }
@@ -207,10 +205,9 @@ class TieredTopicTest {
     node = StartedNode.with("log.dirs=" + directory.resolve("data"));
     admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));
 
-    Patience.awaitAsserted(
-        () ->
-            assertThat(ToolRun.of("health", "--bootstrap-server", node.bootstrapServers()).out())
-                .contains("DEGRADED", "1 topic is tiered, but node 1 has no remote storage"));
+    Patience.awaitAsserted(() ->
+        assertThat(ToolRun.of("health", "--bootstrap-server", node.bootstrapServers()).out())
+            .contains("DEGRADED", "1 topic is tiered, but node 1 has no remote storage"));
     assertThat(
             ToolRun.of("health", "orders-0", "--bootstrap-server", node.bootstrapServers()).out())
         .contains("such as ritsem.tier");
@@ -260,22 +257,21 @@ class TieredTopicTest {
     String topic = "kafka.server:type=BrokerTopicMetrics,topic=orders,name=";
     waiting()
         .ignoreException(InstanceNotFoundException.class)
-        .untilAsserted(
-            () -> {
-              assertThat(metric(topic + "RemoteCopyBytesPerSec", "Count"))
-                  .isGreaterThan(RECORDS / 2 * VALUE.length());
-              assertThat(metric(topic + "RemoteFetchBytesPerSec", "Count")).isPositive();
-              assertThat(metric(topic + "RemoteCopyErrorsPerSec", "Count")).isZero();
-              assertThat(metric(topic + "RemoteCopyLagSegments", "Value")).isZero();
-              assertThat(metric(topic + "RemoteLogSizeBytes", "Value")).isPositive();
-              assertThat(
-                      metric(
-                          "kafka.log.remote:type=RemoteLogManager,name="
-                              + "RemoteLogManagerTasksAvgIdlePercent",
-                          "Value"))
-                  .isBetween(0.0, 1.0);
-              assertThat(metric("kafka.server:type=RLMCopy", "byte-rate")).isNotNegative();
-            });
+        .untilAsserted(() -> {
+          assertThat(metric(topic + "RemoteCopyBytesPerSec", "Count"))
+              .isGreaterThan(RECORDS / 2 * VALUE.length());
+          assertThat(metric(topic + "RemoteFetchBytesPerSec", "Count")).isPositive();
+          assertThat(metric(topic + "RemoteCopyErrorsPerSec", "Count")).isZero();
+          assertThat(metric(topic + "RemoteCopyLagSegments", "Value")).isZero();
+          assertThat(metric(topic + "RemoteLogSizeBytes", "Value")).isPositive();
+          assertThat(
+                  metric(
+                      "kafka.log.remote:type=RemoteLogManager,name="
+                          + "RemoteLogManagerTasksAvgIdlePercent",
+                      "Value"))
+              .isBetween(0.0, 1.0);
+          assertThat(metric("kafka.server:type=RLMCopy", "byte-rate")).isNotNegative();
+        });
   }
 
   /** Records that are deleted while a group reads them are no failure either. */
@@ -298,21 +294,19 @@ class TieredTopicTest {
             new StringDeserializer())) {
       consumer.subscribe(List.of("orders"));
       waiting()
-          .until(
-              () -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
-                return keys.size() >= 100;
-              });
+          .until(() -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
+            return keys.size() >= 100;
+          });
       admin
           .deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(RECORDS / 2)))
           .all()
           .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
       waiting()
-          .until(
-              () -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
-                return keys.containsAll(keys(RECORDS / 2, RECORDS));
-              });
+          .until(() -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
+            return keys.containsAll(keys(RECORDS / 2, RECORDS));
+          });
     }
   }
 
@@ -415,10 +409,9 @@ class TieredTopicTest {
   private void configureWorkers(Map<String, String> configs) throws Exception {
     List<AlterConfigOp> changes =
         configs.entrySet().stream()
-            .map(
-                one ->
-                    new AlterConfigOp(
-                        new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
+            .map(one ->
+                new AlterConfigOp(
+                    new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
             .toList();
     admin
         .incrementalAlterConfigs(

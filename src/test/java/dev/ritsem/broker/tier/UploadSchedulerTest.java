@@ -34,12 +34,11 @@ class UploadSchedulerTest extends TieredPartitionInMemory {
       remote.refuseDeletions();
       UploadScheduler work = start(partition, threads);
 
-      await(
-          () -> {
-            clock.advanceMs(100);
-            CompletableFuture.runAsync(work::runDue, threads.timer()).join();
-            return work.state().toCopy().segments() == 0;
-          });
+      await(() -> {
+        clock.advanceMs(100);
+        CompletableFuture.runAsync(work::runDue, threads.timer()).join();
+        return work.state().toCopy().segments() == 0;
+      });
 
       assertThat(work.state().toDelete().segments()).isOne();
     } finally {

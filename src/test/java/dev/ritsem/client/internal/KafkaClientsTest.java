@@ -45,11 +45,10 @@ class KafkaClientsTest {
   @Test
   void aVersionThatIsTooOldIsRefusedWithTheReason() throws IOException {
     try (OldClassPath old = new OldClassPath()) {
-      assertThatThrownBy(
-              () ->
-                  old.loadClass(KafkaClients.class.getName())
-                      .getMethod("requireSupported")
-                      .invoke(null))
+      assertThatThrownBy(() ->
+              old.loadClass(KafkaClients.class.getName())
+                  .getMethod("requireSupported")
+                  .invoke(null))
           .rootCause()
           .hasMessageContaining("needs kafka-clients 3.3 or later");
     }

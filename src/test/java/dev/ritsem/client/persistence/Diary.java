@@ -44,11 +44,10 @@ final class Diary extends AbstractPersistentActor {
     /** Persists atomically, and returns the last sequence number. */
     long write(Object... events) {
       return (Long)
-          run(
-              diary -> {
-                diary.persistAll(List.of(events), event -> {});
-                diary.replyWhenStored();
-              });
+          run(diary -> {
+            diary.persistAll(List.of(events), event -> {});
+            diary.replyWhenStored();
+          });
     }
   }
 
@@ -92,11 +91,10 @@ final class Diary extends AbstractPersistentActor {
   /** What a short-lived instance recovers. */
   static CompletionStage<List<Object>> history(ActorTestKit kit, String id) {
     return start(kit, id, SnapshotSelectionCriteria.latest())
-        .thenApply(
-            instance -> {
-              kit.system().classicSystem().stop(instance.actor());
-              return instance.recovered();
-            });
+        .thenApply(instance -> {
+          kit.system().classicSystem().stop(instance.actor());
+          return instance.recovered();
+        });
   }
 
   /** Persists one event with a short-lived instance. */
@@ -107,11 +105,10 @@ final class Diary extends AbstractPersistentActor {
           diary.replyWhenStored();
         };
     return start(kit, id, SnapshotSelectionCriteria.latest())
-        .thenCompose(
-            instance ->
-                Patterns.ask(instance.actor(), write, Duration.ofSeconds(60))
-                    .whenComplete(
-                        (reply, failure) -> kit.system().classicSystem().stop(instance.actor())));
+        .thenCompose(instance ->
+            Patterns.ask(instance.actor(), write, Duration.ofSeconds(60))
+                .whenComplete(
+                    (reply, failure) -> kit.system().classicSystem().stop(instance.actor())));
   }
 
   static <T> T get(CompletionStage<T> stage) {

@@ -108,11 +108,10 @@ class PersistencePluginsTest {
     List<String> events =
         IntStream.range(0, 600).mapToObj(i -> i + "x".repeat(i < 300 ? 1 : 5000)).toList();
     recover("async")
-        .run(
-            diary -> {
-              events.forEach(event -> diary.persistAsync(event, stored -> {}));
-              diary.replyWhenStored();
-            });
+        .run(diary -> {
+          events.forEach(event -> diary.persistAsync(event, stored -> {}));
+          diary.replyWhenStored();
+        });
 
     assertThat(recover("async").recovered()).isEqualTo(events);
   }
@@ -360,13 +359,12 @@ class PersistencePluginsTest {
 
       await()
           .atMost(Duration.ofSeconds(30))
-          .untilAsserted(
-              () -> {
-                instances.get(0).run(diary -> diary.saveSnapshot("replacement"));
-                assertThat(records(cluster, "akka-journal-snapshots"))
-                    .map(ConsumerRecord::value)
-                    .doesNotContain("replaced", "deleted");
-              });
+          .untilAsserted(() -> {
+            instances.get(0).run(diary -> diary.saveSnapshot("replacement"));
+            assertThat(records(cluster, "akka-journal-snapshots"))
+                .map(ConsumerRecord::value)
+                .doesNotContain("replaced", "deleted");
+          });
 
       assertThat(Diary.recover(other, "replaced").recovered()).containsExactly("replacement");
       assertThat(Diary.recover(other, "kept").recovered()).containsExactly("kept");

@@ -14,7 +14,8 @@ public final class GeneratedTrip extends SpecificRecordBase {
           .parse(
               """
               {"type": "record", "name": "dev.ritsem.client.serde.GeneratedTrip", "fields": [
-                {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}}]}""");
+                {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}}]}\
+              """);
   private static final SpecificData MODEL$ = new SpecificData();
 
   static {

@@ -244,11 +244,9 @@ class PendingSchemaTest {
       case TRANSACTIONAL ->
           Transactional.source(strings().withGroupId(input), Subscriptions.topics(input))
               .take(VALUES.size())
-              .map(
-                  message ->
-                      ProducerEnvelope.single(
-                          records.get((int) message.record().offset()),
-                          message.committableOffset()))
+              .map(message ->
+                  ProducerEnvelope.single(
+                      records.get((int) message.record().offset()), message.committableOffset()))
               .runWith(Transactional.sink(settings, output), cluster.system());
     };
   }

@@ -98,7 +98,8 @@ class SchemaSerdeTest {
             "AVRO",
             """
             {"type": "record", "name": "shop.Order", "fields": [
-              {"name": "id", "type": "int"}, {"name": "price", "type": "shop.Money"}]}""");
+              {"name": "id", "type": "int"}, {"name": "price", "type": "shop.Money"}]}\
+            """);
     order
         .putArray("references")
         .addObject()
@@ -147,7 +148,8 @@ class SchemaSerdeTest {
                   nested_type { name: "TagsEntry" options { map_entry: true }
                     field { name: "key" number: 1 label: LABEL_OPTIONAL type: TYPE_STRING }
                     field { name: "value" number: 2 label: LABEL_OPTIONAL type: TYPE_STRING } }
-                  nested_type { name: "C" } }""",
+                  nested_type { name: "C" } }\
+                """,
                 com.google.protobuf.EmptyProto.getDescriptor())
             .findMessageTypeByName("B");
     Message nested = ShopSchemas.message(outer.findNestedTypeByName("C"), "");
@@ -216,11 +218,8 @@ class SchemaSerdeTest {
   void failsOverToTheNextUrlAndGivesUpAfterTheTimeout() {
     String down = "http://127.0.0.1:1";
     assertRoundTrip(numbers(SchemaRegistry.create(down + "," + url)), 1);
-    assertThatThrownBy(
-            () ->
-                read(
-                    numbers(SchemaRegistry.create(down).withTimeout(Duration.ofMillis(50))),
-                    UNKNOWN))
+    assertThatThrownBy(() ->
+            read(numbers(SchemaRegistry.create(down).withTimeout(Duration.ofMillis(50))), UNKNOWN))
         .hasCauseInstanceOf(SchemaRegistryException.class);
   }
 

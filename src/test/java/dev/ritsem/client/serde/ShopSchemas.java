@@ -36,7 +36,8 @@ public final class ShopSchemas {
   public static final String ORDER_JSON =
       """
       {"$schema": "http://json-schema.org/draft-07/schema#", "title": "Order", "type": "object",
-       "properties": {"id": {"type": "integer"}, "price": {"$ref": "money.json"}}}""";
+       "properties": {"id": {"type": "integer"}, "price": {"$ref": "money.json"}}}\
+      """;
   public static final SchemaImport MONEY_JSON = new SchemaImport("money.json", "money.json", 1);
 
   private static final FileDescriptor MONEY_PROTO =
@@ -45,14 +46,16 @@ public final class ShopSchemas {
           name: "money.proto" package: "shop" syntax: "proto3"
           message_type { name: "Money"
             field { name: "currency" number: 1 label: LABEL_OPTIONAL type: TYPE_STRING }
-            field { name: "cents" number: 2 label: LABEL_OPTIONAL type: TYPE_INT32 } }""");
+            field { name: "cents" number: 2 label: LABEL_OPTIONAL type: TYPE_INT32 } }\
+          """);
   private static final FileDescriptor ORDER_PROTO =
       file(
           """
           name: "order.proto" package: "shop" syntax: "proto3" dependency: "money.proto"
           message_type { name: "Order"
             field { name: "id" number: 1 label: LABEL_OPTIONAL type: TYPE_INT32 }
-            field { name: "price" number: 2 label: LABEL_OPTIONAL type: TYPE_MESSAGE type_name: ".shop.Money" } }""",
+            field { name: "price" number: 2 label: LABEL_OPTIONAL type: TYPE_MESSAGE type_name: ".shop.Money" } }\
+          """,
           MONEY_PROTO);
 
   private ShopSchemas() {}

@@ -130,9 +130,8 @@ class FailedRecordsTest {
         .extracting(Keyed::value)
         .isEqualTo(LongStream.rangeClosed(1, 97).boxed().toList());
     assertThat(driver.output(FAILED))
-        .map(
-            one ->
-                Utils.utf8(new RecordHeaders(one.headers()).lastHeader(DeadLetters.OFFSET).value()))
+        .map(one ->
+            Utils.utf8(new RecordHeaders(one.headers()).lastHeader(DeadLetters.OFFSET).value()))
         .containsExactly("20", "40", "60");
   }
 

@@ -78,9 +78,8 @@ class GraphSafetyTest {
             "zipWithIndex", flow.zipWithIndex().map(Pair::first),
             "reduce", flow.reduce((one, other) -> other).async(),
             "take", flow.take(1))
-        .forEach(
-            (name, stage) ->
-                assertRejected(name, app -> app.add(app.source(IN).via(stage).to(app.sink(OUT)))));
+        .forEach((name, stage) ->
+            assertRejected(name, app -> app.add(app.source(IN).via(stage).to(app.sink(OUT)))));
   }
 
   @Test
@@ -172,9 +171,8 @@ class GraphSafetyTest {
 
     assertThat(driver.output(unreadable))
         .hasSize(3)
-        .allSatisfy(
-            record ->
-                assertThat(record.headers()).extracting(Header::key).contains(DeadLetters.OFFSET));
+        .allSatisfy(record ->
+            assertThat(record.headers()).extracting(Header::key).contains(DeadLetters.OFFSET));
   }
 
   @Test
@@ -193,12 +191,11 @@ class GraphSafetyTest {
                   return IN.values().deserializer().deserialize(topic, bytes);
                 }));
     TopologyDriver driver =
-        withInput(
-            app ->
-                app.add(
-                    app.source(registered, Sink.ignore())
-                        .via(app.aggregate(SUMS, () -> 0L, Long::sum))
-                        .to(app.sink(OUT))));
+        withInput(app ->
+            app.add(
+                app.source(registered, Sink.ignore())
+                    .via(app.aggregate(SUMS, () -> 0L, Long::sum))
+                    .to(app.sink(OUT))));
 
     driver.commit();
 
@@ -209,13 +206,12 @@ class GraphSafetyTest {
   void theTraceContextPassesRepartitioningAndAggregation() {
     List<Header> trace = List.of(new RecordHeader("traceparent", new byte[] {1}));
     TopologyDriver driver =
-        withInput(
-            app ->
-                app.add(
-                    app.source(IN)
-                        .via(app.repartition("keys", IN.keys(), IN.values()))
-                        .via(app.aggregate(SUMS, () -> 0L, Long::sum))
-                        .to(app.sink(OUT))));
+        withInput(app ->
+            app.add(
+                app.source(IN)
+                    .via(app.repartition("keys", IN.keys(), IN.values()))
+                    .via(app.aggregate(SUMS, () -> 0L, Long::sum))
+                    .to(app.sink(OUT))));
     driver.send(IN, new Keyed<>("a", 4L, 4, trace));
 
     driver.commit();

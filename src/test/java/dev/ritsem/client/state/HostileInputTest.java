@@ -107,18 +107,17 @@ class HostileInputTest {
   void aKeyCanHaveManyOpenSessions() {
     SessionWindows sessions = new SessionWindows(Duration.ofMillis(1), Duration.ofHours(1));
     TopologyDriver driver =
-        driver(
-            app ->
-                app.add(
-                    app.source(test.in)
-                        .via(
-                            app.aggregateSessions(
-                                sessions,
-                                Aggregation.of(SUMS, () -> 0L, Long::sum),
-                                Long::sum,
-                                Sink.ignore()))
-                        .map(session -> session.mapValue(Windowed::result))
-                        .to(app.sink(test.out))));
+        driver(app ->
+            app.add(
+                app.source(test.in)
+                    .via(
+                        app.aggregateSessions(
+                            sessions,
+                            Aggregation.of(SUMS, () -> 0L, Long::sum),
+                            Long::sum,
+                            Sink.ignore()))
+                    .map(session -> session.mapValue(Windowed::result))
+                    .to(app.sink(test.out))));
     IntStream.range(0, 40_000).forEach(i -> driver.send(test.in, "a", 1L, 2L * i));
 
     driver.commit();
@@ -129,12 +128,11 @@ class HostileInputTest {
   @Test
   void aRepeatingTimerFarInThePastTakesManyTransactions() {
     TopologyDriver driver =
-        driver(
-            app ->
-                app.add(
-                    app.source(test.in)
-                        .via(app.process(SUMS, (key, value) -> tick(key), HostileInputTest::tick))
-                        .to(app.sink(test.out))));
+        driver(app ->
+            app.add(
+                app.source(test.in)
+                    .via(app.process(SUMS, (key, value) -> tick(key), HostileInputTest::tick))
+                    .to(app.sink(test.out))));
     driver.send(test.in, "a", 1L, 0);
     driver.send(test.in, "a", 1L, 1_100_000);
 

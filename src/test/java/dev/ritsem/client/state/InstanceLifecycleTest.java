@@ -170,11 +170,10 @@ class InstanceLifecycleTest {
     // Each task has committed its marker and its first offsets.
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                IntStream.of(0, 1)
-                    .allMatch(
-                        task -> network.commits(settings.applicationId() + "-task-" + task) >= 2));
+        .until(() ->
+            IntStream.of(0, 1)
+                .allMatch(
+                    task -> network.commits(settings.applicationId() + "-task-" + task) >= 2));
     CompletableFuture<?> paused =
         network.inject(Fault.PAUSE, new Point(ApiKeys.TXN_OFFSET_COMMIT, true));
     test.send("a", 10);
@@ -201,11 +200,10 @@ class InstanceLifecycleTest {
       outage.set(true);
       await()
           .atMost(TIMEOUT)
-          .until(
-              () -> {
-                clock.aheadMs.addAndGet(20_000);
-                return log.lines().stream().filter(line -> line.contains("No broker")).count() > 10;
-              });
+          .until(() -> {
+            clock.aheadMs.addAndGet(20_000);
+            return log.lines().stream().filter(line -> line.contains("No broker")).count() > 10;
+          });
     }
 
     outage.set(false);
@@ -272,15 +270,14 @@ class InstanceLifecycleTest {
     await(situation)
         .pollInterval(Duration.ofSeconds(1))
         .atMost(Duration.ofSeconds(10))
-        .untilAsserted(
-            () -> {
-              long reads = clock.reads.getAndSet(0);
-              int total = requests();
-              assertThat(total - earlier.getAndSet(total))
-                  .as("requests per second, of %s", network.requests())
-                  .isLessThan(20);
-              assertThat(reads).as("clock reads per second").isLessThan(300);
-            });
+        .untilAsserted(() -> {
+          long reads = clock.reads.getAndSet(0);
+          int total = requests();
+          assertThat(total - earlier.getAndSet(total))
+              .as("requests per second, of %s", network.requests())
+              .isLessThan(20);
+          assertThat(reads).as("clock reads per second").isLessThan(300);
+        });
   }
 
   private int requests() {

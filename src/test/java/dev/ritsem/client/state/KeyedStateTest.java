@@ -144,12 +144,11 @@ class KeyedStateTest {
                                       app.source(right),
                                       window,
                                       Sink.ignore()))
-                              .map(
-                                  joined ->
-                                      joined.withValue(
-                                          joined.value().left().orElse(-1L)
-                                              + "+"
-                                              + joined.value().right().orElse(-1L)))
+                              .map(joined ->
+                                  joined.withValue(
+                                      joined.value().left().orElse(-1L)
+                                          + "+"
+                                          + joined.value().right().orElse(-1L)))
                               .to(app.sink(OUT))),
                   NOW,
                   SYSTEM);
@@ -177,10 +176,9 @@ class KeyedStateTest {
     for (Keyed<String, Long> left : leftSide) {
       List<Long> partners =
           rightSide.stream()
-              .filter(
-                  right ->
-                      right.key().equals(left.key())
-                          && Math.abs(right.timestampMs() - left.timestampMs()) <= 3)
+              .filter(right ->
+                  right.key().equals(left.key())
+                      && Math.abs(right.timestampMs() - left.timestampMs()) <= 3)
               .map(Keyed::value)
               .toList();
       (partners.isEmpty() ? List.of(-1L) : partners)

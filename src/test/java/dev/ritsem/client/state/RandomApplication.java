@@ -167,11 +167,10 @@ final class RandomApplication {
   }
 
   private void repartition(String name) {
-    flows.add(
-        app ->
-            Flow.<Keyed<String, Long>>create()
-                .map(one -> one.withKey("k" + one.value() % keys))
-                .via(app.repartition(name, out.keys(), out.values())));
+    flows.add(app ->
+        Flow.<Keyed<String, Long>>create()
+            .map(one -> one.withKey("k" + one.value() % keys))
+            .via(app.repartition(name, out.keys(), out.values())));
     events =
         events.stream()
             .map(one -> new Event("k" + one.value % keys, one.value, one.timeMs, one.progressMs))
@@ -180,10 +179,9 @@ final class RandomApplication {
 
   private void windows(State<String, Long> state, long advanceMs) {
     var windows = TimeWindows.hopping(Duration.ofMinutes(1), Duration.ofMillis(advanceMs), GRACE);
-    flows.add(
-        app ->
-            app.aggregateWindows(windows, sum(state), app.sink(late))
-                .map(window -> window.mapValue(Windowed::result)));
+    flows.add(app ->
+        app.aggregateWindows(windows, sum(state), app.sink(late))
+            .map(window -> window.mapValue(Windowed::result)));
     Map<Map.Entry<String, Long>, Long> sums = new HashMap<>();
     for (Event one : events) {
       long first = one.timeMs / advanceMs * advanceMs + advanceMs;
@@ -207,10 +205,9 @@ final class RandomApplication {
 
   private void sessions(State<String, Long> state) {
     var windows = new SessionWindows(Duration.ofMillis(GAP_MS), GRACE);
-    flows.add(
-        app ->
-            app.aggregateSessions(windows, sum(state), Long::sum, app.sink(late))
-                .map(session -> session.mapValue(Windowed::result)));
+    flows.add(app ->
+        app.aggregateSessions(windows, sum(state), Long::sum, app.sink(late))
+            .map(session -> session.mapValue(Windowed::result)));
     delayMs += GAP_MS + GRACE_MS + 1;
     events = runs(Event::timeMs, (lastMs, next) -> next.timeMs > lastMs + GAP_MS, 0);
   }
@@ -218,22 +215,21 @@ final class RandomApplication {
   /** Emits a key's sum when it has had no record for a while. */
   private void timer(State<String, Long> state) {
     State<String, long[]> sums = State.json(state.name(), long[].class);
-    flows.add(
-        app ->
-            app.<String, Long, long[], Long>process(
-                sums,
-                (key, value) -> {
-                  long[] before = key.value().orElse(new long[2]);
-                  long lastMs = Math.max(before[1], key.timestampMs());
-                  key.update(new long[] {before[0] + value, lastMs});
-                  key.setTimer(lastMs + GAP_MS);
-                  return List.of();
-                },
-                key -> {
-                  long sum = key.value().orElseThrow()[0];
-                  key.delete();
-                  return List.of(sum);
-                }));
+    flows.add(app ->
+        app.<String, Long, long[], Long>process(
+            sums,
+            (key, value) -> {
+              long[] before = key.value().orElse(new long[2]);
+              long lastMs = Math.max(before[1], key.timestampMs());
+              key.update(new long[] {before[0] + value, lastMs});
+              key.setTimer(lastMs + GAP_MS);
+              return List.of();
+            },
+            key -> {
+              long sum = key.value().orElseThrow()[0];
+              key.delete();
+              return List.of(sum);
+            }));
     events =
         runs(
             Event::progressMs,
@@ -279,17 +275,14 @@ final class RandomApplication {
 
   private void joinStream(String name) {
     Topic<String, Long> right = newTopic();
-    flows.add(
-        app ->
-            app.joinStream(
-                    JoinState.json(name, Long.class, Long.class),
-                    source(app, right),
-                    new JoinWindow(Duration.ofMillis(GRACE_MS), GRACE),
-                    app.sink(late).contramap(one -> one.withValue(0L)))
-                .map(
-                    one ->
-                        one.mapValue(
-                            both -> both.left().orElse(0L) + 7 * both.right().orElse(0L))));
+    flows.add(app ->
+        app.joinStream(
+                JoinState.json(name, Long.class, Long.class),
+                source(app, right),
+                new JoinWindow(Duration.ofMillis(GRACE_MS), GRACE),
+                app.sink(late).contramap(one -> one.withValue(0L)))
+            .map(
+                one -> one.mapValue(both -> both.left().orElse(0L) + 7 * both.right().orElse(0L))));
     List<Event> leftEvents = events;
     List<Event> rightEvents = write(right, 0);
     delayMs += 2 * GRACE_MS + 1;

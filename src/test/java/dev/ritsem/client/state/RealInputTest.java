@@ -75,13 +75,11 @@ class RealInputTest {
     test.start();
     test.results(2 * ONES.size());
 
-    ONES.forEach(
-        one ->
-            await()
-                .atMost(TIMEOUT)
-                .pollDelay(Duration.ZERO)
-                .untilAsserted(
-                    () -> assertThat(get(first.state().get(SUMS, one.key()))).contains(2L)));
+    ONES.forEach(one ->
+        await()
+            .atMost(TIMEOUT)
+            .pollDelay(Duration.ZERO)
+            .untilAsserted(() -> assertThat(get(first.state().get(SUMS, one.key()))).contains(2L)));
     assertThat(get(first.state().scan(SUMS).runWith(Sink.seq(), cluster.system())))
         .hasSize(ONES.size())
         .allMatch(entry -> entry.getValue() == 2);
@@ -243,23 +241,20 @@ class RealInputTest {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              String state = "ritsem.client.state.";
-              assertThat(
-                      meters.get(state + "records.waiting").tag("partition", "2").gauge().value())
-                  .isEqualTo(6);
-              assertThat(
-                      meters
-                          .get(state + "watermark")
-                          .tags("topic", test.in.name(), "partition", "2")
-                          .gauge()
-                          .value())
-                  .isEqualTo(2_000);
-              assertThat(
-                      meters.get(state + "records.late").tag("client.id", "held").counter().count())
-                  .isOne();
-              assertThat(meters.get(state + "bytes").gauges()).anyMatch(gauge -> gauge.value() > 0);
-            });
+        .untilAsserted(() -> {
+          String state = "ritsem.client.state.";
+          assertThat(meters.get(state + "records.waiting").tag("partition", "2").gauge().value())
+              .isEqualTo(6);
+          assertThat(
+                  meters
+                      .get(state + "watermark")
+                      .tags("topic", test.in.name(), "partition", "2")
+                      .gauge()
+                      .value())
+              .isEqualTo(2_000);
+          assertThat(meters.get(state + "records.late").tag("client.id", "held").counter().count())
+              .isOne();
+          assertThat(meters.get(state + "bytes").gauges()).anyMatch(gauge -> gauge.value() > 0);
+        });
   }
 }

@@ -79,22 +79,19 @@ class RegistryStateTest {
     var right =
         new Topic<>("right", left.keys(), ProtobufSerde.of(ShopSchemas.protobuf(0), registry()));
     TopologyDriver driver =
-        driver(
-            app ->
-                app.add(
-                    app.source(left)
-                        .via(
-                            app.joinStream(
-                                new JoinState<>(
-                                    "pairs", left.keys(), left.values(), right.values()),
-                                app.source(right),
-                                new JoinWindow(Duration.ofSeconds(1), Duration.ZERO),
-                                Sink.ignore()))
-                        .map(
-                            pair ->
-                                pair.withKey("" + id(pair.key()))
-                                    .withValue(pair.value().matched() ? 2L : 1L))
-                        .to(app.sink(test.out))));
+        driver(app ->
+            app.add(
+                app.source(left)
+                    .via(
+                        app.joinStream(
+                            new JoinState<>("pairs", left.keys(), left.values(), right.values()),
+                            app.source(right),
+                            new JoinWindow(Duration.ofSeconds(1), Duration.ZERO),
+                            Sink.ignore()))
+                    .map(pair ->
+                        pair.withKey("" + id(pair.key()))
+                            .withValue(pair.value().matched() ? 2L : 1L))
+                    .to(app.sink(test.out))));
     driver.send(left, ShopSchemas.avro(1), ShopSchemas.avro(0), 1);
     driver.send(right, ShopSchemas.avro(1), ShopSchemas.protobuf(0), 2);
     driver.send(right, ShopSchemas.avro(2), ShopSchemas.protobuf(0), 3);
@@ -133,10 +130,8 @@ class RegistryStateTest {
     var down = SchemaRegistry.create("http://127.0.0.1:1").withTimeout(Duration.ofMillis(200));
     var unreachable = new Topic<>(in.name(), in.keys(), AvroSerde.of(ShopSchemas.ORDER_AVRO, down));
     TopologyDriver driver =
-        driver(
-            app ->
-                app.add(
-                    app.source(unreachable, Sink.ignore()).to(app.sink(avro(test.out.name())))));
+        driver(app ->
+            app.add(app.source(unreachable, Sink.ignore()).to(app.sink(avro(test.out.name())))));
     driver.send(in, ShopSchemas.avro(1), ShopSchemas.avro(1), 1);
 
     assertThatThrownBy(driver::commit).hasMessageContaining("Cannot fetch schema");

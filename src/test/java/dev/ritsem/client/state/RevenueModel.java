@@ -173,16 +173,14 @@ public final class RevenueModel implements AutoCloseable {
           .pollInSameThread()
           .pollInterval(Duration.ofMillis(1))
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-                assertThat(records.size())
-                    .as("records in " + topic.name())
-                    .isGreaterThanOrEqualTo(atLeast);
-                ends.forEach(
-                    (partition, end) ->
-                        assertThat(consumer.position(partition)).isGreaterThanOrEqualTo(end));
-              });
+          .untilAsserted(() -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+            assertThat(records.size())
+                .as("records in " + topic.name())
+                .isGreaterThanOrEqualTo(atLeast);
+            ends.forEach((partition, end) ->
+                assertThat(consumer.position(partition)).isGreaterThanOrEqualTo(end));
+          });
       return records;
     }
   }

@@ -150,10 +150,8 @@ final class RevenueRun implements AutoCloseable {
           "each task has a standby",
           () ->
               partitions()
-                  .allMatch(
-                      partition ->
-                          live.stream()
-                              .anyMatch(one -> one.has(partition, TaskStatus.Phase.STANDBY))));
+                  .allMatch(partition ->
+                      live.stream().anyMatch(one -> one.has(partition, TaskStatus.Phase.STANDBY))));
     }
   }
 
@@ -342,9 +340,8 @@ final class RevenueRun implements AutoCloseable {
         () ->
             live.stream().allMatch(one -> partitions().anyMatch(one::runs))
                 && partitions()
-                    .allMatch(
-                        partition ->
-                            live.stream().filter(one -> one.runs(partition)).count() == 1));
+                    .allMatch(partition ->
+                        live.stream().filter(one -> one.runs(partition)).count() == 1));
   }
 
   private void sendUntil(String event, BooleanSupplier happened) {

@@ -114,9 +114,8 @@ final class SimulatedTasks {
         output.forEach(SimulatedTasks.this::append);
         store.apply(done.result().changes());
         saved = running.save();
-        fetched.forEach(
-            (topic, next) ->
-                committed.put(topic, (int) running.firstHeldOffset(topic).orElse(next)));
+        fetched.forEach((topic, next) ->
+            committed.put(topic, (int) running.firstHeldOffset(topic).orElse(next)));
       }
       if (dies) {
         time = null;

@@ -113,11 +113,10 @@ class StatePermissionsTest {
     List<StatefulApplication> instances = startTwo();
 
     assertThat(instances)
-        .satisfiesOnlyOnce(
-            instance ->
-                assertThatThrownBy(() -> get(instance.state().get(SUMS, "a")))
-                    .rootCause()
-                    .hasMessageContaining("uthoriz"));
+        .satisfiesOnlyOnce(instance ->
+            assertThatThrownBy(() -> get(instance.state().get(SUMS, "a")))
+                .rootCause()
+                .hasMessageContaining("uthoriz"));
     instances.forEach(instance -> get(instance.shutdown()));
   }
 

@@ -79,14 +79,13 @@ final class StateTestApplication implements AutoCloseable {
       Topic<K, V> topic, List<Keyed<K, V>> records, Function<K, @Nullable Integer> partitions) {
     get(
         Source.from(records)
-            .map(
-                record ->
-                    new ProducerRecord<>(
-                        topic.name(),
-                        partitions.apply(record.key()),
-                        record.timestampMs(),
-                        record.key(),
-                        record.value()))
+            .map(record ->
+                new ProducerRecord<>(
+                    topic.name(),
+                    partitions.apply(record.key()),
+                    record.timestampMs(),
+                    record.key(),
+                    record.value()))
             .runWith(
                 Producer.sink(
                     cluster.producerSettings(
@@ -110,11 +109,10 @@ final class StateTestApplication implements AutoCloseable {
   static void awaitTasks(StatefulApplication instance, TaskStatus.Phase... phases) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(instance.tasks())
-                    .extracting(TaskStatus::phase)
-                    .containsExactlyInAnyOrder(phases));
+        .untilAsserted(() ->
+            assertThat(instance.tasks())
+                .extracting(TaskStatus::phase)
+                .containsExactlyInAnyOrder(phases));
   }
 
   static void assertFails(StatefulApplication instance, String... messageParts) {

@@ -98,12 +98,11 @@ class TopologyTest {
   @Test
   void anOldRecordAfterAQuietTimeDoesNotWaitForTheOtherInput() {
     TopologyDriver driver =
-        driver(
-            app ->
-                app.add(
-                    app.source(IN)
-                        .via(app.joinTable(SUMS, app.source(numbers("rows")), (one, row) -> "seen"))
-                        .to(app.sink(OUT))));
+        driver(app ->
+            app.add(
+                app.source(IN)
+                    .via(app.joinTable(SUMS, app.source(numbers("rows")), (one, row) -> "seen"))
+                    .to(app.sink(OUT))));
     driver.send(IN, "a", 1L, 3);
     driver.advance(Duration.ofMinutes(1));
     driver.send(IN, "b", 1L, 2);
@@ -141,16 +140,15 @@ class TopologyTest {
     Topic<String, Windowed<Long>> windows =
         new Topic<>("windows", IN.keys(), Windowed.serde(IN.values()));
     TopologyDriver driver =
-        driver(
-            app ->
-                app.add(
-                    app.source(IN.withEventTime(value -> value))
-                        .via(
-                            app.aggregateWindows(
-                                TUMBLING.withEarlyResults(),
-                                Aggregation.of(SUMS, () -> 0L, Long::sum),
-                                app.sink(LATE)))
-                        .to(app.sink(windows))));
+        driver(app ->
+            app.add(
+                app.source(IN.withEventTime(value -> value))
+                    .via(
+                        app.aggregateWindows(
+                            TUMBLING.withEarlyResults(),
+                            Aggregation.of(SUMS, () -> 0L, Long::sum),
+                            app.sink(LATE)))
+                    .to(app.sink(windows))));
     driver.send(IN, "a", 3L, 500);
     driver.send(IN, "a", 4L, 600);
 
@@ -180,18 +178,17 @@ class TopologyTest {
   void aRecordConnectsTwoSessions() {
     SessionWindows windows = new SessionWindows(Duration.ofMillis(10), Duration.ofMillis(10));
     TopologyDriver driver =
-        driver(
-            app ->
-                app.add(
-                    app.source(IN)
-                        .via(
-                            app.aggregateSessions(
-                                windows,
-                                Aggregation.of(SUMS, () -> 0L, Long::sum),
-                                Long::sum,
-                                app.sink(LATE)))
-                        .map(TopologyTest::describe)
-                        .to(app.sink(OUT))));
+        driver(app ->
+            app.add(
+                app.source(IN)
+                    .via(
+                        app.aggregateSessions(
+                            windows,
+                            Aggregation.of(SUMS, () -> 0L, Long::sum),
+                            Long::sum,
+                            app.sink(LATE)))
+                    .map(TopologyTest::describe)
+                    .to(app.sink(OUT))));
     for (long time : new long[] {0, 20, 10, 41, 19}) {
       driver.send(IN, "a", 1L, time);
       driver.commit();
@@ -206,17 +203,14 @@ class TopologyTest {
   void aJoinSeesTheRowOfItsTime() {
     Topic<String, Long> table = numbers("table");
     TopologyDriver driver =
-        driver(
-            app ->
-                app.add(
-                    app.source(IN)
-                        .async()
-                        .via(
-                            app.joinTable(
-                                SUMS,
-                                app.source(table),
-                                (value, row) -> value + ":" + row.orElse(-1L)))
-                        .to(app.sink(OUT))));
+        driver(app ->
+            app.add(
+                app.source(IN)
+                    .async()
+                    .via(
+                        app.joinTable(
+                            SUMS, app.source(table), (value, row) -> value + ":" + row.orElse(-1L)))
+                    .to(app.sink(OUT))));
     for (long time = 1; time <= 3; time++) {
       driver.send(IN, "a", time, time);
     }
@@ -230,21 +224,20 @@ class TopologyTest {
   /** Has operators of Akka that buffer records or hand them to other threads. */
   private static TopologyDriver sums(
       TimeWindows windows, Flow<Keyed<String, String>, Keyed<String, String>, NotUsed> last) {
-    return driver(
-        app ->
-            app.add(
-                app.source(IN)
-                    .grouped(7)
-                    .async()
-                    .mapAsync(
-                        4, group -> CompletableFuture.supplyAsync(() -> group, SYSTEM.dispatcher()))
-                    .mapConcat(group -> group)
-                    .via(
-                        app.aggregateWindows(
-                            windows, Aggregation.of(SUMS, () -> 0L, Long::sum), app.sink(LATE)))
-                    .map(TopologyTest::describe)
-                    .via(last)
-                    .to(app.sink(OUT))));
+    return driver(app ->
+        app.add(
+            app.source(IN)
+                .grouped(7)
+                .async()
+                .mapAsync(
+                    4, group -> CompletableFuture.supplyAsync(() -> group, SYSTEM.dispatcher()))
+                .mapConcat(group -> group)
+                .via(
+                    app.aggregateWindows(
+                        windows, Aggregation.of(SUMS, () -> 0L, Long::sum), app.sink(LATE)))
+                .map(TopologyTest::describe)
+                .via(last)
+                .to(app.sink(OUT))));
   }
 
   private static Keyed<String, String> describe(Keyed<String, Windowed<Long>> record) {

@@ -109,10 +109,9 @@ class WatermarkFaultsTest {
       await()
           .atMost(TIMEOUT.multipliedBy(2))
           .pollInterval(Duration.ofSeconds(1))
-          .until(
-              () ->
-                  read(cluster, app.out).size() >= expected.size()
-                      || !read(cluster, app.late).isEmpty());
+          .until(() ->
+              read(cluster, app.out).size() >= expected.size()
+                  || !read(cluster, app.late).isEmpty());
       get(instances.get(1).shutdown());
       get(instances.get(2).shutdown());
 
@@ -140,14 +139,13 @@ class WatermarkFaultsTest {
   private static void send(RitsemCluster cluster, Topic<String, Long> format, List<Input> inputs) {
     get(
         Source.from(inputs)
-            .map(
-                one ->
-                    new ProducerRecord<>(
-                        one.topic().name(),
-                        one.partition(),
-                        one.record().timestampMs(),
-                        one.record().key(),
-                        one.record().value()))
+            .map(one ->
+                new ProducerRecord<>(
+                    one.topic().name(),
+                    one.partition(),
+                    one.record().timestampMs(),
+                    one.record().key(),
+                    one.record().value()))
             .runWith(
                 Producer.sink(
                     cluster.producerSettings(

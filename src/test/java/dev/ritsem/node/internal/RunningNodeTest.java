@@ -318,13 +318,12 @@ class RunningNodeTest {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
       await()
           .atMost(Duration.ofSeconds(30))
-          .until(
-              () ->
-                  admin
-                      .listTopics(new ListTopicsOptions().listInternal(true))
-                      .names()
-                      .get()
-                      .contains("__remote_log_metadata"));
+          .until(() ->
+              admin
+                  .listTopics(new ListTopicsOptions().listInternal(true))
+                  .names()
+                  .get()
+                  .contains("__remote_log_metadata"));
     } finally {
       stop(node);
     }

@@ -203,24 +203,21 @@ public final class FaultyCluster implements BrokerClient {
     return new DescribeProducersResponseData()
         .setTopics(
             request.topics().stream()
-                .map(
-                    topic ->
-                        new DescribeProducersResponseData.TopicResponse()
-                            .setName(topic.name())
-                            .setPartitions(
-                                topic.partitionIndexes().stream()
-                                    .map(
-                                        index ->
-                                            new DescribeProducersResponseData.PartitionResponse()
-                                                .setPartitionIndex(index)
-                                                .setActiveProducers(
-                                                    List.of(
-                                                        new DescribeProducersResponseData
-                                                                .ProducerState()
-                                                            .setProducerId(PRODUCER)
-                                                            .setCurrentTxnStartOffset(OPEN_FROM)
-                                                            .setLastTimestamp(minutesAgo(8)))))
-                                    .toList()))
+                .map(topic ->
+                    new DescribeProducersResponseData.TopicResponse()
+                        .setName(topic.name())
+                        .setPartitions(
+                            topic.partitionIndexes().stream()
+                                .map(index ->
+                                    new DescribeProducersResponseData.PartitionResponse()
+                                        .setPartitionIndex(index)
+                                        .setActiveProducers(
+                                            List.of(
+                                                new DescribeProducersResponseData.ProducerState()
+                                                    .setProducerId(PRODUCER)
+                                                    .setCurrentTxnStartOffset(OPEN_FROM)
+                                                    .setLastTimestamp(minutesAgo(8)))))
+                                .toList()))
                 .toList());
   }
 
@@ -266,16 +263,15 @@ public final class FaultyCluster implements BrokerClient {
   private DescribeClusterResponseData cluster() {
     DescribeClusterResponseData cluster =
         new DescribeClusterResponseData().setClusterId("shop").setControllerId(1);
-    NODES.forEach(
-        node ->
-            cluster
-                .brokers()
-                .add(
-                    new DescribeClusterBroker()
-                        .setBrokerId(node)
-                        .setHost("localhost")
-                        .setPort(9_091 + node)
-                        .setIsFenced(down.contains(node))));
+    NODES.forEach(node ->
+        cluster
+            .brokers()
+            .add(
+                new DescribeClusterBroker()
+                    .setBrokerId(node)
+                    .setHost("localhost")
+                    .setPort(9_091 + node)
+                    .setIsFenced(down.contains(node))));
     return cluster;
   }
 
@@ -283,15 +279,14 @@ public final class FaultyCluster implements BrokerClient {
     return new DescribeConfigsResponseData()
         .setResults(
             request.resources().stream()
-                .map(
-                    resource ->
-                        new DescribeConfigsResult()
-                            .setResourceName(resource.resourceName())
-                            .setConfigs(
-                                List.of(
-                                    new DescribeConfigsResourceResult()
-                                        .setName("min.insync.replicas")
-                                        .setValue(String.valueOf(minIsr)))))
+                .map(resource ->
+                    new DescribeConfigsResult()
+                        .setResourceName(resource.resourceName())
+                        .setConfigs(
+                            List.of(
+                                new DescribeConfigsResourceResult()
+                                    .setName("min.insync.replicas")
+                                    .setValue(String.valueOf(minIsr)))))
                 .toList());
   }
 
@@ -344,21 +339,17 @@ public final class FaultyCluster implements BrokerClient {
     return new ListOffsetsResponseData()
         .setTopics(
             request.topics().stream()
-                .map(
-                    topic ->
-                        new ListOffsetsTopicResponse()
-                            .setName(topic.name())
-                            .setPartitions(
-                                topic.partitions().stream()
-                                    .map(
-                                        one ->
-                                            new ListOffsetsPartitionResponse()
-                                                .setPartitionIndex(one.partitionIndex())
-                                                .setOffset(
-                                                    one.timestamp() == ClusterReader.START
-                                                        ? 0
-                                                        : END))
-                                    .toList()))
+                .map(topic ->
+                    new ListOffsetsTopicResponse()
+                        .setName(topic.name())
+                        .setPartitions(
+                            topic.partitions().stream()
+                                .map(one ->
+                                    new ListOffsetsPartitionResponse()
+                                        .setPartitionIndex(one.partitionIndex())
+                                        .setOffset(
+                                            one.timestamp() == ClusterReader.START ? 0 : END))
+                                .toList()))
                 .toList());
   }
 
@@ -380,11 +371,10 @@ public final class FaultyCluster implements BrokerClient {
                                     .setName(TOPIC)
                                     .setPartitions(
                                         IntStream.range(0, NODES.size())
-                                            .mapToObj(
-                                                index ->
-                                                    new DescribeLogDirsPartition()
-                                                        .setPartitionIndex(index)
-                                                        .setPartitionSize(1_000))
+                                            .mapToObj(index ->
+                                                new DescribeLogDirsPartition()
+                                                    .setPartitionIndex(index)
+                                                    .setPartitionSize(1_000))
                                             .toList())))));
   }
 
@@ -416,12 +406,11 @@ public final class FaultyCluster implements BrokerClient {
                                 .setTopicId(TOPIC_ID)
                                 .setPartitions(
                                     IntStream.range(0, NODES.size())
-                                        .mapToObj(
-                                            index ->
-                                                new OffsetFetchResponsePartitions()
-                                                    .setPartitionIndex(index)
-                                                    .setCommittedOffset(
-                                                        hasOpenTransaction ? OPEN_FROM : END))
+                                        .mapToObj(index ->
+                                            new OffsetFetchResponsePartitions()
+                                                .setPartitionIndex(index)
+                                                .setCommittedOffset(
+                                                    hasOpenTransaction ? OPEN_FROM : END))
                                         .toList())))));
   }
 }

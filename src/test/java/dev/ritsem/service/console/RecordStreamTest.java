@@ -215,12 +215,11 @@ class RecordStreamTest {
 
     @Override
     public void later(Duration delay, Runnable task) {
-      tasks.add(
-          () -> {
-            if (!isClosed) {
-              task.run();
-            }
-          });
+      tasks.add(() -> {
+        if (!isClosed) {
+          task.run();
+        }
+      });
     }
 
     @Override

@@ -90,10 +90,9 @@ class ClusterRoutesTest {
                 .orElseThrow();
 
     long bytes =
-        RetainedHeap.growthBy(
-            () ->
-                IntStream.range(0, 30)
-                    .forEach(i -> assertThat(create.answer().apply(call)).isNotDone()));
+        RetainedHeap.growthBy(() ->
+            IntStream.range(0, 30)
+                .forEach(i -> assertThat(create.answer().apply(call)).isNotDone()));
 
     assertThat(bytes).isLessThan(60 << 20);
   }

@@ -64,20 +64,17 @@ class LagRoutesTest {
   private int partitions;
 
   private final ClusterMonitor nodeMonitor =
-      monitor(
-          (broker, api, request, version) -> {
-            ofNode.add(api);
-            CompletionStage<ApiMessage> response = send(broker, api, request);
-            return api == ApiKeys.LIST_GROUPS ? listing.thenCompose(go -> response) : response;
-          });
+      monitor((broker, api, request, version) -> {
+        ofNode.add(api);
+        CompletionStage<ApiMessage> response = send(broker, api, request);
+        return api == ApiKeys.LIST_GROUPS ? listing.thenCompose(go -> response) : response;
+      });
   private final ClusterMonitor userMonitor =
-      monitor(
-          (broker, api, request, version) -> {
-            ofUser.add(request);
-            CompletionStage<ApiMessage> response =
-                send(broker, api, request).thenApply(this::widened);
-            return api == ApiKeys.LIST_OFFSETS ? leaders.thenCompose(go -> response) : response;
-          });
+      monitor((broker, api, request, version) -> {
+        ofUser.add(request);
+        CompletionStage<ApiMessage> response = send(broker, api, request).thenApply(this::widened);
+        return api == ApiKeys.LIST_OFFSETS ? leaders.thenCompose(go -> response) : response;
+      });
   private boolean hasOffsetsTopic = true;
   private final LocalMetadata metadata =
       proxy(

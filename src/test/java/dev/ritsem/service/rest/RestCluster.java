@@ -40,15 +40,14 @@ public final class RestCluster implements AutoCloseable {
                 .with("ritsem.registry.port", "0")
                 .with("ritsem.rest.port", "0"));
     nodes.add(first + "/kafka");
-    awaitAsserted(
-        () -> {
-          List<JsonNode> others = new ArrayList<>();
-          JSON.readTree(send(HttpRequest.newBuilder(URI.create(first + "/api/nodes"))).body())
-              .path("others")
-              .forEach(others::add);
-          assertThat(others).hasSize(2);
-          others.forEach(other -> nodes.add(other.path("url").asText() + "/kafka"));
-        });
+    awaitAsserted(() -> {
+      List<JsonNode> others = new ArrayList<>();
+      JSON.readTree(send(HttpRequest.newBuilder(URI.create(first + "/api/nodes"))).body())
+          .path("others")
+          .forEach(others::add);
+      assertThat(others).hasSize(2);
+      others.forEach(other -> nodes.add(other.path("url").asText() + "/kafka"));
+    });
   }
 
   public RitsemCluster cluster() {

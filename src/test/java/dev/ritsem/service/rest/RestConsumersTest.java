@@ -109,16 +109,15 @@ class RestConsumersTest {
 
     for (int node = 0; node < 3; node++) {
       int asked = node;
-      awaitAsserted(
-          () -> {
-            assertThat(rest.get(asked, groups).body()).contains("late-readers", "late-sharers");
-            assertThat(rest.get(asked, groups + "/unknown").statusCode()).isEqualTo(404);
-            for (String group : List.of("/late-readers", "/late-sharers")) {
-              assertThat(rest.get(asked, groups + group).body()).contains("\"state\":\"Empty\"");
-              assertThat(rest.get(asked, groups + group + "/lags").body())
-                  .contains("\"current_offset\":4", "\"lag\":6");
-            }
-          });
+      awaitAsserted(() -> {
+        assertThat(rest.get(asked, groups).body()).contains("late-readers", "late-sharers");
+        assertThat(rest.get(asked, groups + "/unknown").statusCode()).isEqualTo(404);
+        for (String group : List.of("/late-readers", "/late-sharers")) {
+          assertThat(rest.get(asked, groups + group).body()).contains("\"state\":\"Empty\"");
+          assertThat(rest.get(asked, groups + group + "/lags").body())
+              .contains("\"current_offset\":4", "\"lag\":6");
+        }
+      });
     }
   }
 
@@ -442,11 +441,10 @@ class RestConsumersTest {
     IntStream.range(0, 126)
         .parallel()
         .mapToObj(i -> CollidingNames.of(i, 32))
-        .forEach(
-            name -> {
-              rest.cluster().createTopic("alike" + name + "b0", 1, 1, Map.of());
-              rest.cluster().createTopic("alike" + name + "a0", 2, 1, Map.of());
-            });
+        .forEach(name -> {
+          rest.cluster().createTopic("alike" + name + "b0", 1, 1, Map.of());
+          rest.cluster().createTopic("alike" + name + "a0", 2, 1, Map.of());
+        });
     String consumer = create("alike", "a", "");
     assertThat(post(consumer + "/subscription", "{\"topic_pattern\":\"alike.*\"}").statusCode())
         .isEqualTo(204);
@@ -509,7 +507,8 @@ class RestConsumersTest {
             "application/vnd.kafka.avro.v2+json",
             """
             {"value_schema": "{\\"type\\":\\"record\\",\\"name\\":\\"Ride\\",\\"fields\\":[{\\"name\\":\\"km\\",\\"type\\":\\"int\\"}]}",
-              "records": [{"value": {"km": 5}}]}""");
+              "records": [{"value": {"km": 5}}]}\
+            """);
     JsonNode reply = JSON.readTree(written.body());
     assertThat(reply.path("value_schema_id").asInt()).as(written.body()).isPositive();
     assertThat(

@@ -135,9 +135,8 @@ class RestPermissionsTest {
   @Test
   void positionsDoNotTellWhichTopicsExist() throws Exception {
     allowGroup("readers");
-    awaitAsserted(
-        () ->
-            assertThat(post("/consumers/readers", "{\"name\":\"a\"}").statusCode()).isEqualTo(200));
+    awaitAsserted(() ->
+        assertThat(post("/consumers/readers", "{\"name\":\"a\"}").statusCode()).isEqualTo(200));
 
     for (String topic : List.of("salaries", "missing")) {
       assertThat(
@@ -188,18 +187,17 @@ class RestPermissionsTest {
     allow(AclOperation.ALL, "orders");
     String symbols =
         "{\\\"type\\\":\\\"enum\\\",\\\"name\\\":\\\"E\\\",\\\"symbols\\\":[\\\"SECRET\\\"]}";
-    awaitAsserted(
-        () -> {
-          HttpResponse<String> written =
-              send(
-                  asAda("/topics/salaries")
-                      .header("Content-Type", "application/vnd.kafka.avro.v2+json")
-                      .POST(
-                          BodyPublishers.ofString(
-                              "{\"value_schema\":\"%s\",\"records\":[{\"value\":\"SECRET\"}]}"
-                                  .formatted(symbols))));
-          assertThat(written.body()).contains("\"value_schema_id\":1");
-        });
+    awaitAsserted(() -> {
+      HttpResponse<String> written =
+          send(
+              asAda("/topics/salaries")
+                  .header("Content-Type", "application/vnd.kafka.avro.v2+json")
+                  .POST(
+                      BodyPublishers.ofString(
+                          "{\"value_schema\":\"%s\",\"records\":[{\"value\":\"SECRET\"}]}"
+                              .formatted(symbols))));
+      assertThat(written.body()).contains("\"value_schema_id\":1");
+    });
     awaitAsserted(() -> assertThat(write("orders", "\0\0\0\0\1\0").statusCode()).isEqualTo(200));
     String first = "/topics/orders/records?from=start&max=1";
     awaitAsserted(() -> assertThat(get(first).body()).contains("SECRET"));
@@ -243,17 +241,16 @@ class RestPermissionsTest {
     limitWritesTo(1_000);
 
     // One request is so far above the quota that the next one is refused instead of delayed.
-    awaitAsserted(
-        () -> {
-          HttpResponse<String> response =
-              send(
-                  asAda("/topics/orders/records?key=" + "k".repeat(4_000))
-                      .header("Content-Type", "application/x-ndjson")
-                      .POST(BodyPublishers.ofString("1\n".repeat(25))));
-          assertThat(response.statusCode()).isEqualTo(429);
-          assertThat(response.headers().firstValue("Retry-After")).isPresent();
-          assertThat(response.body()).contains("producer_byte_rate");
-        });
+    awaitAsserted(() -> {
+      HttpResponse<String> response =
+          send(
+              asAda("/topics/orders/records?key=" + "k".repeat(4_000))
+                  .header("Content-Type", "application/x-ndjson")
+                  .POST(BodyPublishers.ofString("1\n".repeat(25))));
+      assertThat(response.statusCode()).isEqualTo(429);
+      assertThat(response.headers().firstValue("Retry-After")).isPresent();
+      assertThat(response.body()).contains("producer_byte_rate");
+    });
   }
 
   @Test
@@ -284,17 +281,15 @@ class RestPermissionsTest {
             .formatted(admin.describeCluster().clusterId().get(LIMIT_S, TimeUnit.SECONDS));
     AtomicInteger topics = new AtomicInteger();
 
-    awaitAsserted(
-        () ->
-            assertThat(
-                    send(asAda(path)
-                            .header("Content-Type", "application/json")
-                            .POST(
-                                BodyPublishers.ofString(
-                                    "{\"topic_name\":\"t%d\"}"
-                                        .formatted(topics.incrementAndGet()))))
-                        .body())
-                .containsIgnoringCase("quota"));
+    awaitAsserted(() ->
+        assertThat(
+                send(asAda(path)
+                        .header("Content-Type", "application/json")
+                        .POST(
+                            BodyPublishers.ofString(
+                                "{\"topic_name\":\"t%d\"}".formatted(topics.incrementAndGet()))))
+                    .body())
+            .containsIgnoringCase("quota"));
   }
 
   @Test

@@ -91,11 +91,10 @@ class WaitingPartsTest {
   void aPartIsNotKeptBesideItsRecords() {
     WeakReference<ByteBuffer> bytes = sendAndForget();
 
-    awaitAsserted(
-        () -> {
-          System.gc();
-          assertThat(bytes.get()).isNull();
-        });
+    awaitAsserted(() -> {
+      System.gc();
+      assertThat(bytes.get()).isNull();
+    });
     assertThat(registry).isNotDone();
   }
 

@@ -32,24 +32,22 @@ enum ClientAssignor {
       SortedMap<String, SortedSet<Integer>> shares = empty(members);
       int most = (partitions + members.size() - 1) / members.size();
       SortedSet<Integer> kept = new TreeSet<>();
-      shares.forEach(
-          (member, share) -> {
-            for (int partition = 0; partition < partitions && share.size() < most; partition++) {
-              if (member.equals(holders.get(partition))) {
-                share.add(partition);
-                kept.add(partition);
-              }
-            }
-          });
+      shares.forEach((member, share) -> {
+        for (int partition = 0; partition < partitions && share.size() < most; partition++) {
+          if (member.equals(holders.get(partition))) {
+            share.add(partition);
+            kept.add(partition);
+          }
+        }
+      });
       for (int partition = 0; partition < partitions; partition++) {
         if (!kept.contains(partition)) {
           smallest(shares).add(partition);
         }
       }
       // The owner of a partition that moves revokes it first.
-      shares.forEach(
-          (member, share) ->
-              share.removeIf(partition -> !holders.getOrDefault(partition, member).equals(member)));
+      shares.forEach((member, share) ->
+          share.removeIf(partition -> !holders.getOrDefault(partition, member).equals(member)));
       return shares;
     }
   };
@@ -71,15 +69,14 @@ enum ClientAssignor {
   private static Map<Integer, String> holders(SortedMap<String, ClassicSubscription> members) {
     Map<Integer, String> holders = new HashMap<>();
     Map<Integer, Integer> since = new HashMap<>();
-    members.forEach(
-        (member, subscription) -> {
-          for (int partition : subscription.owned()) {
-            if (subscription.generation() > since.getOrDefault(partition, Integer.MIN_VALUE)) {
-              holders.put(partition, member);
-              since.put(partition, subscription.generation());
-            }
-          }
-        });
+    members.forEach((member, subscription) -> {
+      for (int partition : subscription.owned()) {
+        if (subscription.generation() > since.getOrDefault(partition, Integer.MIN_VALUE)) {
+          holders.put(partition, member);
+          since.put(partition, subscription.generation());
+        }
+      }
+    });
     return holders;
   }
 

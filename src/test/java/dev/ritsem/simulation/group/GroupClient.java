@@ -230,11 +230,10 @@ abstract class GroupClient {
     }
     List<CommitOffsets.Partition> offsets = new ArrayList<>();
     positions.replaceAll((partition, at) -> at + environment.random.nextInt(RECORDS_MAX));
-    positions.forEach(
-        (partition, at) ->
-            offsets.add(
-                new CommitOffsets.Partition(
-                    GroupScenario.TOPIC, GroupEnvironment.TOPIC_ID, partition, at, -1, "")));
+    positions.forEach((partition, at) ->
+        offsets.add(
+            new CommitOffsets.Partition(
+                GroupScenario.TOPIC, GroupEnvironment.TOPIC_ID, partition, at, -1, "")));
     CommitterIdentity committer = committer();
     isCommitting = true;
     wire.<List<ErrorCode>>ask(

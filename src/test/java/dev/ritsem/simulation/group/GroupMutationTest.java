@@ -33,14 +33,13 @@ class GroupMutationTest {
   @Test
   void aReplacedLeaderCanStillAppend() {
     assertThat(
-            firstFailure(
-                () ->
-                    new GroupMutation() {
-                      @Override
-                      boolean takesOldLeaders() {
-                        return true;
-                      }
-                    }))
+            firstFailure(() ->
+                new GroupMutation() {
+                  @Override
+                  boolean takesOldLeaders() {
+                    return true;
+                  }
+                }))
         .isInstanceOf(Violation.class);
   }
 
@@ -57,14 +56,13 @@ class GroupMutationTest {
   @Test
   void deadMembersAreNeverRemoved() {
     assertThat(
-            firstFailure(
-                () ->
-                    new GroupMutation() {
-                      @Override
-                      boolean hasTimers() {
-                        return false;
-                      }
-                    }))
+            firstFailure(() ->
+                new GroupMutation() {
+                  @Override
+                  boolean hasTimers() {
+                    return false;
+                  }
+                }))
         .hasMessageContaining("does not settle");
   }
 

@@ -20,15 +20,14 @@ public final class DeletedRecordsStayDeleted implements Invariant {
   public void offered(CommittedLog log, int leaderEpoch, long logStartOffset) {
     confirmedOf(log)
         .headMap(leaderEpoch, /* inclusive= */ true)
-        .forEach(
-            (epoch, beforeOffset) -> {
-              if (logStartOffset < beforeOffset) {
-                throw new Violation(
-                    DeletedRecordsStayDeleted.class,
-                    "the records of %s before offset %d were deleted in epoch %d; in epoch %d it starts at %d"
-                        .formatted(log, beforeOffset, epoch, leaderEpoch, logStartOffset));
-              }
-            });
+        .forEach((epoch, beforeOffset) -> {
+          if (logStartOffset < beforeOffset) {
+            throw new Violation(
+                DeletedRecordsStayDeleted.class,
+                "the records of %s before offset %d were deleted in epoch %d; in epoch %d it starts at %d"
+                    .formatted(log, beforeOffset, epoch, leaderEpoch, logStartOffset));
+          }
+        });
   }
 
   private NavigableMap<Integer, Long> confirmedOf(CommittedLog log) {

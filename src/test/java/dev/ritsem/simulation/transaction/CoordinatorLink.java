@@ -88,12 +88,11 @@ final class CoordinatorLink {
       }
       int number = ++attempts;
       Runnable arrival = request.apply(new Ticket(number));
-      environment.carry(
-          () -> {
-            if (mayArriveLate || (!isOver && number == attempts)) {
-              arrival.run();
-            }
-          });
+      environment.carry(() -> {
+        if (mayArriveLate || (!isOver && number == attempts)) {
+          arrival.run();
+        }
+      });
       process.afterMs(SENDS_AGAIN_MS, () -> sendAgain(number));
     }
 

@@ -87,13 +87,12 @@ final class SimulatedMarkerDelivery implements MarkerSender {
   private void deliver(Work what, TopicPartition partition) {
     PendingMarkers markers = what.markers;
     TransactionEnd end = environment.mutation.told(partition.partition(), markers.end());
-    environment.carry(
-        () -> {
-          if (mayArriveLate(markers) || (isCurrent(what) && what.left.contains(partition))) {
-            environment.end(
-                partition, end, error -> environment.carry(() -> told(what, partition, error)));
-          }
-        });
+    environment.carry(() -> {
+      if (mayArriveLate(markers) || (isCurrent(what) && what.left.contains(partition))) {
+        environment.end(
+            partition, end, error -> environment.carry(() -> told(what, partition, error)));
+      }
+    });
   }
 
   /**

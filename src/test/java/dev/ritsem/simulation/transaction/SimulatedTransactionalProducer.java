@@ -302,17 +302,15 @@ final class SimulatedTransactionalProducer {
         return;
       }
       int number = ++attempts;
-      environment.carry(
-          () ->
-              environment
-                  .partitions()
-                  .get(partition)
-                  .produce(
-                      id,
-                      copy(batch),
-                      isNew,
-                      error ->
-                          environment.carry(() -> process.run(() -> answered(number, error)))));
+      environment.carry(() ->
+          environment
+              .partitions()
+              .get(partition)
+              .produce(
+                  id,
+                  copy(batch),
+                  isNew,
+                  error -> environment.carry(() -> process.run(() -> answered(number, error)))));
       process.afterMs(SENDS_AGAIN_MS, () -> sendAgain(number));
     }
 

@@ -64,16 +64,15 @@ final class Verifier {
                 environment.carry(() -> once.accept(error));
               }
             });
-    environment.carry(
-        () -> {
-          SimulatedTransactionCoordinator coordinator =
-              environment.stateLog(transactionalId).anyCoordinator();
-          if (coordinator == null) {
-            once.accept(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-          } else {
-            coordinator.ask(request);
-          }
-        });
+    environment.carry(() -> {
+      SimulatedTransactionCoordinator coordinator =
+          environment.stateLog(transactionalId).anyCoordinator();
+      if (coordinator == null) {
+        once.accept(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+      } else {
+        coordinator.ask(request);
+      }
+    });
     environment.scheduler.afterMs(LIMIT_MS, () -> once.accept(ErrorCode.NETWORK_EXCEPTION));
   }
 }

@@ -47,11 +47,10 @@ class ApplicationToolsTest {
 
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(groups(servers, "--watermarks").out())
-                    .containsPattern("1970-01-01T00:00:01Z +true")
-                    .containsPattern("1970-01-01T00:00:09Z +false"));
+        .untilAsserted(() ->
+            assertThat(groups(servers, "--watermarks").out())
+                .containsPattern("1970-01-01T00:00:01Z +true")
+                .containsPattern("1970-01-01T00:00:09Z +false"));
     assertThat(groups(servers, "--reset-application", "--execute").err()).contains("has members");
     first.shutdown().toCompletableFuture().join();
     assertThat(groups(servers, "--reset-application").out()).contains("Would delete");
@@ -78,11 +77,10 @@ class ApplicationToolsTest {
             cluster.system());
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(instance.state().get(COUNT, "a"))
-                    .succeedsWithin(TIMEOUT)
-                    .isEqualTo(Optional.of(1L)));
+        .untilAsserted(() ->
+            assertThat(instance.state().get(COUNT, "a"))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(Optional.of(1L)));
     return instance;
   }
 

@@ -171,13 +171,12 @@ class BadSituationsTest {
       runs.put(row, CompletableFuture.supplyAsync(() -> run(servers, line), threads));
     }
     SoftAssertions all = new SoftAssertions();
-    runs.forEach(
-        (row, running) -> {
-          ToolRun run = running.join();
-          String told = run.out() + run.err();
-          all.assertThat(told).as("%s: %s", situation, row.command()).contains(row.shown());
-          all.assertThat(told).as("%s: %s", situation, row.command()).doesNotContain(GREEN);
-        });
+    runs.forEach((row, running) -> {
+      ToolRun run = running.join();
+      String told = run.out() + run.err();
+      all.assertThat(told).as("%s: %s", situation, row.command()).contains(row.shown());
+      all.assertThat(told).as("%s: %s", situation, row.command()).doesNotContain(GREEN);
+    });
     all.assertAll();
   }
 

@@ -73,10 +73,9 @@ class CommandReferenceTest {
     String rows =
         command.args().stream()
             .filter(argument -> !argument.hidden())
-            .filter(
-                argument ->
-                    !(argument instanceof OptionSpec option
-                        && COMMON_OPTIONS.contains(option.longestName())))
+            .filter(argument ->
+                !(argument instanceof OptionSpec option
+                    && COMMON_OPTIONS.contains(option.longestName())))
             .map(CommandReferenceTest::row)
             .sorted()
             .collect(Collectors.joining());

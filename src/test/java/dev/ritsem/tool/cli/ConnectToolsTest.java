@@ -117,10 +117,10 @@ class ConnectToolsTest {
         Files.writeString(
             directory.resolve("proposal.yaml"),
             """
-        { name: shop, connector.class: org.example.Source, host: evil.example }
-        ---
-        { name: new, connector.class: org.example.Source, tasks.max: "${env:CONNECT_PASSWORD}" }
-        """);
+            { name: shop, connector.class: org.example.Source, host: evil.example }
+            ---
+            { name: new, connector.class: org.example.Source, tasks.max: "${env:CONNECT_PASSWORD}" }
+            """);
     String[] options = {
       "-f", file.toString(), "--worker", "http://127.0.0.1:" + worker.getAddress().getPort()
     };

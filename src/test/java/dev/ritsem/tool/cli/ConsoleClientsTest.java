@@ -212,12 +212,11 @@ class ConsoleClientsTest {
       "consume", "--bootstrap-server", servers, "--topic", "awaited", "--max-messages", "1"
     };
     CompletableFuture<Integer> reader =
-        Background.supply(
-            () ->
-                Ritsem.run(
-                    new Console(new ByteArrayInputStream(new byte[0]), out),
-                    new PrintWriter(err),
-                    consume));
+        Background.supply(() ->
+            Ritsem.run(
+                new Console(new ByteArrayInputStream(new byte[0]), out),
+                new PrintWriter(err),
+                consume));
 
     waits.get(WAIT_SECONDS, TimeUnit.SECONDS);
     run("first\nsecond\n", "produce", "--topic", "awaited");

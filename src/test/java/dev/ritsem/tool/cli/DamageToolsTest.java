@@ -86,15 +86,13 @@ class DamageToolsTest {
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(run.out()).contains("lost-0 on node 3: damaged offset 4, NOT repaired");
-    Patience.awaitAsserted(
-        () ->
-            assertThat(run("health lost").out())
-                .contains("no available replica has an intact copy of offset 4"));
+    Patience.awaitAsserted(() ->
+        assertThat(run("health lost").out())
+            .contains("no available replica has an intact copy of offset 4"));
     assertThat(run("health").out()).startsWith("FAILING").contains("lost-0: offset 4");
-    Patience.awaitAsserted(
-        () ->
-            assertThat(run("health lost").out())
-                .containsPattern("(?s)(  node \\d  [^\n]*has damage.*){3}"));
+    Patience.awaitAsserted(() ->
+        assertThat(run("health lost").out())
+            .containsPattern("(?s)(  node \\d  [^\n]*has damage.*){3}"));
     assertThat(
             run("consume --topic lost --partition 0 --offset 4 --until-end --timeout-ms 9000")
                 .err())
@@ -108,10 +106,9 @@ class DamageToolsTest {
             "lost-0: accepted the loss: no available replica has an intact copy of offset 4.\n"
                 + "Transactions that were open at damaged offsets are aborted, and keys whose tombstones were there may return.\n");
 
-    Patience.awaitAsserted(
-        () ->
-            assertThat(run("health lost").out())
-                .isEqualTo("All replicas of topic lost are in sync.\n"));
+    Patience.awaitAsserted(() ->
+        assertThat(run("health lost").out())
+            .isEqualTo("All replicas of topic lost are in sync.\n"));
     assertThat(run("verify lost").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(run("elect lost-0 --accept-data-loss").out())
         .isEqualTo("There is no loss to accept.\n");

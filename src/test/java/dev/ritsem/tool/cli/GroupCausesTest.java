@@ -150,9 +150,8 @@ class GroupCausesTest {
       Patience.await(() -> !worker.poll(Duration.ofMillis(100)).isEmpty());
     }
 
-    Patience.await(
-        () ->
-            client("health", "workers").out().contains("The group has 3 records left to process"));
+    Patience.await(() ->
+        client("health", "workers").out().contains("The group has 3 records left to process"));
     assertThat(client("health", "workers").out()).contains(" (2 h");
     assertThat(client("health").out()).contains("lagging by more than 5 min", "workers");
   }

@@ -103,9 +103,8 @@ class GroupToolsTest {
       Awaitility.await()
           .pollInSameThread()
           .atMost(Duration.ofSeconds(WAIT_SECONDS))
-          .until(
-              () ->
-                  member.poll(Duration.ofMillis(100)).isEmpty() && !member.assignment().isEmpty());
+          .until(() ->
+              member.poll(Duration.ofMillis(100)).isEmpty() && !member.assignment().isEmpty());
 
       assertThat(client("groups", "--delete", "--group", "x;touch y;").err())
           .contains("--group 'x;touch y;' --members");
@@ -280,10 +279,9 @@ class GroupToolsTest {
           .contains("streamed:0,1");
       Awaitility.await()
           .atMost(Duration.ofSeconds(WAIT_SECONDS))
-          .untilAsserted(
-              () ->
-                  assertThat(client("groups", "--describe", "--group", "stateful").out())
-                      .containsPattern("stateful +streamed +1 +(\\d+) +\\1 +0 "));
+          .untilAsserted(() ->
+              assertThat(client("groups", "--describe", "--group", "stateful").out())
+                  .containsPattern("stateful +streamed +1 +(\\d+) +\\1 +0 "));
       assertThat(
               client(
                       "groups",

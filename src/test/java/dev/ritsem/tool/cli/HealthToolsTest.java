@@ -59,7 +59,8 @@ class HealthToolsTest {
     writeStatus(
         "status-task-shop-0",
         """
-        {"state":"FAILED","trace":"a.B: Exiting\\nCaused by: java.sql.SQLException: no password\\n"}""");
+        {"state":"FAILED","trace":"a.B: Exiting\\nCaused by: java.sql.SQLException: no password\\n"}\
+        """);
     writeStatus("status-connector-copy", "{\"state\":\"FAILED\",\"trace\":\"a.B: gone\"}");
     writeStatus("status-connector-copy", null);
 

@@ -87,11 +87,10 @@ class LogDumpTest {
         .contains("offset: 14 position: 100", "offset: 19 position: 250")
         .contains("timestamp: 777 offset: 13")
         .doesNotContain("offset: 10 position: 0")
-        .anySatisfy(
-            line ->
-                assertThat(line)
-                    .startsWith("producerId: 42 producerEpoch: 3")
-                    .contains("firstSequence: 5 lastSequence: 7 lastOffset: 19"));
+        .anySatisfy(line ->
+            assertThat(line)
+                .startsWith("producerId: 42 producerEpoch: 3")
+                .contains("firstSequence: 5 lastSequence: 7 lastOffset: 19"));
   }
 
   @Test

@@ -104,17 +104,17 @@ class PlanToolsTest {
                 "rides-2",
                 "topicName: Rides_2, partitions: 6, replicas: 3, config: { retention.ms: 5000 }")
             + """
-              apiVersion: kafka.strimzi.io/v1
-              kind: KafkaUser
-              metadata: { name: billing }
-              spec:
-                authentication: { type: scram-sha-512 }
-                quotas: { producerByteRate: 5000000 }
-                authorization:
-                  type: simple
-                  acls:
-                    - { resource: { type: topic, name: Rides, patternType: prefix }, operations: [Read] }
-              """);
+            apiVersion: kafka.strimzi.io/v1
+            kind: KafkaUser
+            metadata: { name: billing }
+            spec:
+              authentication: { type: scram-sha-512 }
+              quotas: { producerByteRate: 5000000 }
+              authorization:
+                type: simple
+                acls:
+                  - { resource: { type: topic, name: Rides, patternType: prefix }, operations: [Read] }
+            """);
     ToolRun plan = run("", "plan");
     assertThat(plan.exitCode()).as(plan.err()).isEqualTo(ExitCode.CHANGES);
     assertThat(plan.out())

@@ -125,9 +125,8 @@ class RecordToolsTest {
       for (String offset : List.of("0", "2")) {
         ProducerRecord<String, String> letter = new ProducerRecord<>("dlq.payments", "copy");
         Map.of("topic", "payments", "partition", "0", "offset", offset)
-            .forEach(
-                (name, value) ->
-                    letter.headers().add("__dlq.errors." + name, value.getBytes(UTF_8)));
+            .forEach((name, value) ->
+                letter.headers().add("__dlq.errors." + name, value.getBytes(UTF_8)));
         forger.send(letter).get();
       }
       payer.initTransactions();

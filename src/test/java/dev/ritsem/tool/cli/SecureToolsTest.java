@@ -122,18 +122,17 @@ class SecureToolsTest {
             "or you may not see it",
             "topics --describe --topic hidden",
             "Authorization failed")
-        .forEach(
-            (command, shown) -> {
-              ToolRun run =
-                  ToolRun.of(
-                      ToolRun.with(
-                          command.split(" ", -1),
-                          "--bootstrap-server",
-                          servers,
-                          "--command-config",
-                          guest.toString()));
-              all.assertThat(run.out() + run.err()).as(command).contains(shown);
-            });
+        .forEach((command, shown) -> {
+          ToolRun run =
+              ToolRun.of(
+                  ToolRun.with(
+                      command.split(" ", -1),
+                      "--bootstrap-server",
+                      servers,
+                      "--command-config",
+                      guest.toString()));
+          all.assertThat(run.out() + run.err()).as(command).contains(shown);
+        });
     client("", "topics", "--create", "--topic", "visible");
     client("", "acls", "allow", "--user", "guest", "--read", "visible");
     ToolRun produce =
@@ -192,15 +191,14 @@ class SecureToolsTest {
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger rounds = new AtomicInteger();
     CompletableFuture<Void> clients =
-        Background.run(
-            () -> {
-              try (KafkaProducer<String, String> lasting = producer()) {
-                while (!done.get()) {
-                  produceAndConsume(lasting);
-                  rounds.incrementAndGet();
-                }
-              }
-            });
+        Background.run(() -> {
+          try (KafkaProducer<String, String> lasting = producer()) {
+            while (!done.get()) {
+              produceAndConsume(lasting);
+              rounds.incrementAndGet();
+            }
+          }
+        });
     try (CapturedLog log = new CapturedLog(TlsKeys.class.getName())) {
       for (int renewals = 1; renewals <= 2; renewals++) {
         int before = rounds.get();

@@ -134,11 +134,10 @@ class SilentNodeTest {
     names("id-").forEach(name -> get(admin.terminateTransaction(name)));
     Map<String, Integer> coordinators = new HashMap<>();
     get(admin.listTransactions(new ListTransactionsOptions()))
-        .forEach(
-            (node, listed) ->
-                listed.stream()
-                    .map(TransactionListing::transactionalId)
-                    .forEach(name -> coordinators.put(name, node)));
+        .forEach((node, listed) ->
+            listed.stream()
+                .map(TransactionListing::transactionalId)
+                .forEach(name -> coordinators.put(name, node)));
     return coordinators;
   }
 

@@ -71,15 +71,15 @@ class TakeoverCheckTest {
     return Files.writeString(
         directory.resolve("server.properties"),
         """
-            process.roles=broker,controller
-            node.id=1
-            listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093
-            controller.listener.names=CONTROLLER
-            controller.quorum.voters=1@127.0.0.1:9093
-            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-            log.dirs=%s,%s
-            %s
-            """
+        process.roles=broker,controller
+        node.id=1
+        listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093
+        controller.listener.names=CONTROLLER
+        controller.quorum.voters=1@127.0.0.1:9093
+        authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+        log.dirs=%s,%s
+        %s
+        """
             .formatted(directory.resolve("a"), directory.resolve("b"), setting));
   }
 

@@ -41,19 +41,16 @@ class TieredTopicReasonsTest {
           .all()
           .get(30, TimeUnit.SECONDS);
       produce(node);
-      awaitAsserted(
-          () ->
-              assertThat(why(node))
-                  .contains("All replicas are in sync")
-                  .contains("because the remote storage failed: ")
-                  .contains(storage.toString()));
+      awaitAsserted(() ->
+          assertThat(why(node))
+              .contains("All replicas are in sync")
+              .contains("because the remote storage failed: ")
+              .contains(storage.toString()));
 
       Files.createDirectory(storage);
-      awaitAsserted(
-          () ->
-              assertThat(why(node))
-                  .containsPattern(
-                      "Remote storage holds [1-9].* with 0 B waiting for upload\\.\\R"));
+      awaitAsserted(() ->
+          assertThat(why(node))
+              .containsPattern("Remote storage holds [1-9].* with 0 B waiting for upload\\.\\R"));
     }
   }
 

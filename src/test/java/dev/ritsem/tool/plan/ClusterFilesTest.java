@@ -52,24 +52,24 @@ class ClusterFilesTest {
   void aTopicIsRead() {
     WantedTopic topic =
         read("""
-                apiVersion: kafka.strimzi.io/v1beta2
-                kind: KafkaTopic
-                metadata:
-                  name: rides-2
-                  namespace: kafka
-                  labels: { strimzi.io/cluster: prod }
-                spec:
-                  topicName: Rides_2
-                  partitions: 6
-                  replicas: 3
-                  config:
-                    retention.ms: 604800000
-                    segment.bytes: "1073741824"
-                    cleanup.policy: [compact, delete]
-                    preallocate: true
-                    min.cleanable.dirty.ratio: 0.25
-                status: { topicId: x }
-                """)
+        apiVersion: kafka.strimzi.io/v1beta2
+        kind: KafkaTopic
+        metadata:
+          name: rides-2
+          namespace: kafka
+          labels: { strimzi.io/cluster: prod }
+        spec:
+          topicName: Rides_2
+          partitions: 6
+          replicas: 3
+          config:
+            retention.ms: 604800000
+            segment.bytes: "1073741824"
+            cleanup.policy: [compact, delete]
+            preallocate: true
+            min.cleanable.dirty.ratio: 0.25
+        status: { topicId: x }
+        """)
             .topics()
             .get("Rides_2");
 
@@ -92,17 +92,17 @@ class ClusterFilesTest {
     WantedUser user =
         read(USER
                 + """
-                        authentication:
-                          type: scram-sha-512
-                          password: { valueFrom: { secretKeyRef: { name: my-secret, key: pass.word } } }
-                        quotas: { producerByteRate: 5000000, requestPercentage: 55 }
-                        authorization:
-                          type: simple
-                          acls:
-                            - resource: { type: topic, name: rides, patternType: prefix }
-                              operations: [Read, Describe]
-                            - { resource: { type: cluster }, operation: IdempotentWrite, host: 10.0.0.7, type: deny }
-                      """)
+                  authentication:
+                    type: scram-sha-512
+                    password: { valueFrom: { secretKeyRef: { name: my-secret, key: pass.word } } }
+                  quotas: { producerByteRate: 5000000, requestPercentage: 55 }
+                  authorization:
+                    type: simple
+                    acls:
+                      - resource: { type: topic, name: rides, patternType: prefix }
+                        operations: [Read, Describe]
+                      - { resource: { type: cluster }, operation: IdempotentWrite, host: 10.0.0.7, type: deny }
+                """)
             .users()
             .get("billing");
 
@@ -278,29 +278,29 @@ class ClusterFilesTest {
   void fieldsCanBeShared() {
     assertThat(
             read("""
-                    apiVersion: kafka.strimzi.io/v1
-                    kind: KafkaTopic
-                    metadata: { name: a }
-                    spec: &all { partitions: 4 }
-                    ---
-                    apiVersion: kafka.strimzi.io/v1
-                    kind: KafkaTopic
-                    metadata: { name: b }
-                    spec:
-                      config: &often { retention.ms: 1 }
-                    ---
-                    apiVersion: v1
-                    kind: List
-                    items:
-                    - apiVersion: kafka.strimzi.io/v1
-                      kind: KafkaTopic
-                      metadata: { name: c }
-                      spec: &c { partitions: 4, replicas: 2 }
-                    - apiVersion: kafka.strimzi.io/v1
-                      kind: KafkaTopic
-                      metadata: { name: d }
-                      spec: { <<: *c, partitions: 5 }
-                    """)
+            apiVersion: kafka.strimzi.io/v1
+            kind: KafkaTopic
+            metadata: { name: a }
+            spec: &all { partitions: 4 }
+            ---
+            apiVersion: kafka.strimzi.io/v1
+            kind: KafkaTopic
+            metadata: { name: b }
+            spec:
+              config: &often { retention.ms: 1 }
+            ---
+            apiVersion: v1
+            kind: List
+            items:
+            - apiVersion: kafka.strimzi.io/v1
+              kind: KafkaTopic
+              metadata: { name: c }
+              spec: &c { partitions: 4, replicas: 2 }
+            - apiVersion: kafka.strimzi.io/v1
+              kind: KafkaTopic
+              metadata: { name: d }
+              spec: { <<: *c, partitions: 5 }
+            """)
                 .topics()
                 .get("d"))
         .extracting(WantedTopic::partitions, WantedTopic::replicas)

@@ -110,14 +110,13 @@ final class ModelCluster implements ClusterWriter {
   public CompletionStage<?> setConfig(String topic, Map<String, @Nullable String> values) {
     PresentTopic old = get(topic);
     Map<String, String> config = new TreeMap<>(old.config());
-    values.forEach(
-        (name, value) -> {
-          if (value == null) {
-            config.remove(name);
-          } else {
-            config.put(name, value);
-          }
-        });
+    values.forEach((name, value) -> {
+      if (value == null) {
+        config.remove(name);
+      } else {
+        config.put(name, value);
+      }
+    });
     PresentTopic changed = topic(topic, 1, 1, config);
     topics.put(
         topic,
@@ -166,14 +165,13 @@ final class ModelCluster implements ClusterWriter {
   @Override
   public CompletionStage<?> setQuotas(String user, Map<String, @Nullable Double> values) {
     Map<String, Double> own = quotas.computeIfAbsent(user, first -> new TreeMap<>());
-    values.forEach(
-        (name, value) -> {
-          if (value == null) {
-            own.remove(name);
-          } else {
-            own.put(name, value);
-          }
-        });
+    values.forEach((name, value) -> {
+      if (value == null) {
+        own.remove(name);
+      } else {
+        own.put(name, value);
+      }
+    });
     return CompletableFuture.completedFuture(true);
   }
 

@@ -103,12 +103,11 @@ class PlannerPropertyTest {
     SortedMap<String, PresentTopic> topics = new TreeMap<>();
     for (String name : some(TOPICS, random)) {
       Map<String, String> config = new TreeMap<>();
-      CONFIG.forEach(
-          (key, values) -> {
-            if (random.nextBoolean()) {
-              config.put(key, one(values, random));
-            }
-          });
+      CONFIG.forEach((key, values) -> {
+        if (random.nextBoolean()) {
+          config.put(key, one(values, random));
+        }
+      });
       topics.put(
           name, ModelCluster.topic(name, 1 + random.nextInt(3), 1 + random.nextInt(3), config));
     }

@@ -66,11 +66,10 @@ class PlannerTest {
 
   private static List<String> texts(List<Change> changes) {
     return changes.stream()
-        .flatMap(
-            change ->
-                change.differences().isEmpty()
-                    ? Stream.of(change.title())
-                    : change.differences().stream().map(one -> change.title() + ", " + one))
+        .flatMap(change ->
+            change.differences().isEmpty()
+                ? Stream.of(change.title())
+                : change.differences().stream().map(one -> change.title() + ", " + one))
         .toList();
   }
 
@@ -350,16 +349,16 @@ class PlannerTest {
 
   private static String schema(String subject, String... references) {
     return """
-        ---
-        apiVersion: schemaregistry.jikkou.io/v1beta2
-        kind: SchemaRegistrySubject
-        metadata: { name: %s }
-        spec:
-          compatibilityLevel: FULL
-          schemaType: JSON
-          schema: "{}"
-          references: [ %s ]
-        """
+    ---
+    apiVersion: schemaregistry.jikkou.io/v1beta2
+    kind: SchemaRegistrySubject
+    metadata: { name: %s }
+    spec:
+      compatibilityLevel: FULL
+      schemaType: JSON
+      schema: "{}"
+      references: [ %s ]
+    """
         .formatted(
             subject,
             Stream.of(references)
@@ -396,11 +395,11 @@ class PlannerTest {
 
   private static String connector(String state, String table) {
     return """
-        apiVersion: kafka.strimzi.io/v1
-        kind: KafkaConnector
-        metadata: { name: shop }
-        spec: { class: a.Source, state: %s, config: { table: %s, db.password: hunter2 } }
-        """
+    apiVersion: kafka.strimzi.io/v1
+    kind: KafkaConnector
+    metadata: { name: shop }
+    spec: { class: a.Source, state: %s, config: { table: %s, db.password: hunter2 } }
+    """
         .formatted(state, table);
   }
 

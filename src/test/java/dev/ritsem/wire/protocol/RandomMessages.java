@@ -79,12 +79,11 @@ final class RandomMessages {
     Map<Integer, Object> values = new TreeMap<>();
     tagged
         .fields()
-        .forEach(
-            (tag, field) -> {
-              if (random.nextBoolean()) {
-                values.put(tag, value(field.type));
-              }
-            });
+        .forEach((tag, field) -> {
+          if (random.nextBoolean()) {
+            values.put(tag, value(field.type));
+          }
+        });
     return values;
   }
 

@@ -213,10 +213,8 @@ class RequestDecoderTest {
   void collidingKeysAreRefusedEvenIfTheArrayIsCutOff() {
     ByteBuffer frame = produceRequest(2_100, topic -> "x");
 
-    assertThatThrownBy(
-            () ->
-                new RequestDecoder(TABLE, new ManualClock(0))
-                    .decode(frame.limit(frame.limit() - 1)))
+    assertThatThrownBy(() ->
+            new RequestDecoder(TABLE, new ManualClock(0)).decode(frame.limit(frame.limit() - 1)))
         .hasMessageContaining("collide");
   }
 

@@ -157,10 +157,9 @@ class BatchValidatorTest {
     assertRejected(
         sealed(b -> b.putInt(RecordBatch.RECORDS_COUNT_AT, count)), ErrorCode.INVALID_RECORD);
     assertRejected(
-        sealed(
-            b ->
-                b.putInt(RecordBatch.RECORDS_COUNT_AT, count)
-                    .putInt(RecordBatch.LAST_OFFSET_DELTA_AT, count - 1)),
+        sealed(b ->
+            b.putInt(RecordBatch.RECORDS_COUNT_AT, count)
+                .putInt(RecordBatch.LAST_OFFSET_DELTA_AT, count - 1)),
         ErrorCode.INVALID_RECORD);
   }
 

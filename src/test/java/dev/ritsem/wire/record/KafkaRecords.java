@@ -23,10 +23,9 @@ final class KafkaRecords {
   static ByteBuffer write(Compression compression, List<LogRecord> records) {
     SimpleRecord[] all =
         records.stream()
-            .map(
-                r ->
-                    new SimpleRecord(
-                        r.timestamp(), array(r.key()), array(r.value()), headers(r.headers())))
+            .map(r ->
+                new SimpleRecord(
+                    r.timestamp(), array(r.key()), array(r.value()), headers(r.headers())))
             .toArray(SimpleRecord[]::new);
     org.apache.kafka.common.compress.Compression codec =
         org.apache.kafka.common.compress.Compression.of(CompressionType.forId(compression.id()))
@@ -53,10 +52,8 @@ final class KafkaRecords {
         record.key(),
         record.value(),
         Arrays.stream(record.headers())
-            .map(
-                h ->
-                    new RecordHeader(
-                        h.key(), h.value() == null ? null : ByteBuffer.wrap(h.value())))
+            .map(h ->
+                new RecordHeader(h.key(), h.value() == null ? null : ByteBuffer.wrap(h.value())))
             .toList());
   }
 

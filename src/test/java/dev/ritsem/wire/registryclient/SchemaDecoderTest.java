@@ -141,7 +141,8 @@ class SchemaDecoderTest {
         """
         {"type": "record", "name": "Money", "namespace": "shop", "fields": [
           {"name": "amount", "type":
-            {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}}]}""";
+            {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}}]}\
+        """;
     String order =
         """
         {"type": "record", "name": "Order", "namespace": "shop", "fields": [
@@ -151,7 +152,8 @@ class SchemaDecoderTest {
           {"name": "tags", "type": {"type": "map", "values": "double"}},
           {"name": "notes", "type": {"type": "array", "items": "string"}},
           {"name": "state",
-            "type": {"type": "enum", "name": "State", "symbols": ["OPEN", "PAID"]}}]}""";
+            "type": {"type": "enum", "name": "State", "symbols": ["OPEN", "PAID"]}}]}\
+        """;
     registry.add("/subjects/shop%20money/versions/3", "AVRO", money, List.of());
     registry.add(
         "/schemas/ids/7",
@@ -250,7 +252,8 @@ class SchemaDecoderTest {
           message Line { uint32 count = 1; bool gift = 2; map<string, Money> prices = 3; }
           int64 id = 1;
           google.protobuf.Timestamp at = 2;
-        }""",
+        }\
+        """,
         List.of(Map.of("name", "money.proto", "subject", "money", "version", 1)));
     registry.add(
         "/subjects/money/versions/1",
@@ -296,7 +299,8 @@ class SchemaDecoderTest {
               google.type.Money total = 1;
               google.type.Date due = 2;
               google.type.DayOfWeek reminder = 3;
-            }""",
+            }\
+            """,
         List.of());
 
     int[] invoice = {

@@ -10,12 +10,10 @@ import org.junit.jupiter.api.io.TempDir;
 class SchemaSettingsTest {
   @Test
   void aNodeRejectsCredentialsInTheRegistryUrl(@TempDir Path directory) {
-    assertThatThrownBy(
-            () ->
-                StartedNode.with(
-                        "log.dirs=" + directory,
-                        "schema.registry.url=http://ada:secret@localhost:1")
-                    .close())
+    assertThatThrownBy(() ->
+            StartedNode.with(
+                    "log.dirs=" + directory, "schema.registry.url=http://ada:secret@localhost:1")
+                .close())
         .hasMessageContaining("schema.registry.basic.auth.user.info");
   }
 }

@@ -24,7 +24,8 @@ public final class TestRegistry implements AutoCloseable {
   private static final String ORDER =
       """
       {"type": "record", "name": "Order", "fields": [
-        {"name": "id", "type": "long"}, {"name": "customer", "type": "string"}]}""";
+        {"name": "id", "type": "long"}, {"name": "customer", "type": "string"}]}\
+      """;
 
   private final HttpServer server;
   private final Map<String, Map<String, Object>> schemas = new ConcurrentHashMap<>();

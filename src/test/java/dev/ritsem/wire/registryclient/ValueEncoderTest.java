@@ -67,7 +67,8 @@ class ValueEncoderTest {
     String schema =
         """
         {"type":"array","items":{"type":"record","name":"R","fields":[
-          {"name":"s","type":"string","default":"%s"}]}}"""
+          {"name":"s","type":"string","default":"%s"}]}}\
+        """
             .formatted("x".repeat(100_000));
 
     assertLeavesQuickThreads(schema, "[" + "{},".repeat(30) + "{}]");

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AvroSchemaTest {
   private static final String RIDE =
       """
-      {"type":"record","name":"Ride","namespace":"taxi","fields":[{"name":"km","type":"int"}]}""";
+      {"type":"record","name":"Ride","namespace":"taxi","fields":[{"name":"km","type":"int"}]}\
+      """;
 
   @ParameterizedTest
   @CsvSource(
@@ -60,11 +61,13 @@ class AvroSchemaTest {
                 "taxi.Way",
                 """
                 {"type":"record","name":"taxi.Way","fields":[{"name":"unit","type":"taxi.Unit"},
-                 {"name":"kind","type":{"type":"enum","name":"taxi.Kind","symbols":["ROAD"]}}]}"""));
+                 {"name":"kind","type":{"type":"enum","name":"taxi.Kind","symbols":["ROAD"]}}]}\
+                """));
     String text =
         """
         {"type":"record","name":"Ride","namespace":"taxi","fields":[{"name":"way","type":"Way"},\
-        {"name":"kind","type":"Kind"}]}""";
+        {"name":"kind","type":"Kind"}]}\
+        """;
     ParsedSchema schema = SchemaType.AVRO.parse(text, references);
 
     assertThat(schema.canonicalText()).isEqualTo(text);
@@ -132,7 +135,8 @@ class AvroSchemaTest {
   void aLongOrderOfAFieldDoesNotReachAvrosParser() throws Exception {
     String record =
         """
-        {"type": "record", "name": "R", "fields": [{"name": "a", "type": "int", "order": "%s"}]}""";
+        {"type": "record", "name": "R", "fields": [{"name": "a", "type": "int", "order": "%s"}]}\
+        """;
 
     assertThat(SchemaType.AVRO.parse(record.replace("%s", "descending"), List.of())).isNotNull();
     assertThatThrownBy(

@@ -196,14 +196,13 @@ class AvroStandardInputTest {
         attempts
             .threads
             .of("ada")
-            .attempt(
-                () -> {
-                  try {
-                    return schema.bytesOf(json(value));
-                  } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                  }
-                });
+            .attempt(() -> {
+              try {
+                return schema.bytesOf(json(value));
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
     attempts.runQuick();
 
     assertThat(encoded).isNotDone();

@@ -130,10 +130,9 @@ class CostlyValuesTest {
     String text = "{'$ref':'#%s'}".formatted("/".repeat(900_000));
 
     assertThat(
-            Allocations.bytesOf(
-                () ->
-                    assertThatThrownBy(() -> parse(SchemaType.JSON, text))
-                        .hasMessageContaining("$ref")))
+            Allocations.bytesOf(() ->
+                assertThatThrownBy(() -> parse(SchemaType.JSON, text))
+                    .hasMessageContaining("$ref")))
         .isLessThan(25_000_000);
   }
 
@@ -188,13 +187,13 @@ class CostlyValuesTest {
   /** Fields with the same options, in a long package. */
   private static String withOptions(int fields, String options) {
     return """
-        package %s;
-        import 'google/protobuf/descriptor.proto';
-        message M { optional int32 v = 1; repeated int32 r = 2; extensions 3 to max; }
-        extend M { optional M a = 3; }
-        extend google.protobuf.FieldOptions { optional M m = 50000; }
-        message N { %s }
-        """
+    package %s;
+    import 'google/protobuf/descriptor.proto';
+    message M { optional int32 v = 1; repeated int32 r = 2; extensions 3 to max; }
+    extend M { optional M a = 3; }
+    extend google.protobuf.FieldOptions { optional M m = 50000; }
+    message N { %s }
+    """
         .formatted(
             "p".repeat(990),
             each(fields, "", i -> "optional int32 f%s = %s [%s];".formatted(i, i + 1, options)));

@@ -51,12 +51,11 @@ class JsonSchemaPatternsTest {
         attempts
             .threads
             .of("eve")
-            .attempt(
-                () -> {
-                  JsonSchemaPatterns patterns = new JsonSchemaPatterns();
-                  return IntStream.range(0, 200)
-                      .anyMatch(i -> patterns.matches("[ab]{1000}c", "a".repeat(100)));
-                });
+            .attempt(() -> {
+              JsonSchemaPatterns patterns = new JsonSchemaPatterns();
+              return IntStream.range(0, 200)
+                  .anyMatch(i -> patterns.matches("[ab]{1000}c", "a".repeat(100)));
+            });
 
     attempts.runQuick();
 

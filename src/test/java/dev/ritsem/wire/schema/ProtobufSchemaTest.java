@@ -116,7 +116,8 @@ class ProtobufSchemaTest {
                         google.protobuf.Timestamp created = 3;
                         CustomerType type = 8;
                         enum CustomerType { WEB = 0; }
-                    }""",
+                    }\
+                    """,
                     List.of())
                 .canonicalText())
         .isEqualTo(
@@ -215,11 +216,11 @@ class ProtobufSchemaTest {
       delimiter = '|',
       textBlock =
           """
-      int32 a = 1 [(rule).most = 9]; | int32 a = 1 [(p.rule) = { most: 9 }];
-      int32 a = 1 [(rule).most = 9, (rule).longest.seconds = 3]; | int32 a = 1 [(rule) = { longest { seconds: 3 } most: 0x9 }];
-      int32 a = 1 [(rule) = { notes: { key: "k", value: "v" } }]; | int32 a = 1 [(rule) = { notes: [{ value: "v", key: "k" }] }];
-      reserved "old"; reserved 4; reserved 5; | reserved 4, 5; reserved "old";
-      """)
+          int32 a = 1 [(rule).most = 9]; | int32 a = 1 [(p.rule) = { most: 9 }];
+          int32 a = 1 [(rule).most = 9, (rule).longest.seconds = 3]; | int32 a = 1 [(rule) = { longest { seconds: 3 } most: 0x9 }];
+          int32 a = 1 [(rule) = { notes: { key: "k", value: "v" } }]; | int32 a = 1 [(rule) = { notes: [{ value: "v", key: "k" }] }];
+          reserved "old"; reserved 4; reserved 5; | reserved 4, 5; reserved "old";
+          """)
   void allSpellingsHaveOneNormalizedText(String one, String other) throws Exception {
     String file =
         """
@@ -374,12 +375,14 @@ class ProtobufSchemaTest {
         """
         syntax = "proto3"; package a.b; import "google/type/date.proto"; import "google/type/color.proto";
         option java_package = "x"; option java_multiple_files = true;
-        message M { N n = 1; .a.b.M m = 2; google.type.Date d = 3; message N { M m = 1; b.M x = 2; } }""";
+        message M { N n = 1; .a.b.M m = 2; google.type.Date d = 3; message N { M m = 1; b.M x = 2; } }\
+        """;
     String other =
         """
         syntax = "proto3"; package a.b; import "google/type/color.proto"; import "google/type/date.proto";
         option java_multiple_files = true; option java_package = "x";
-        message M { M m = 2; .google.type.Date d = 3; M.N n = 1; message N { a.b.M m = 1; M x = 2; } }""";
+        message M { M m = 2; .google.type.Date d = 3; M.N n = 1; message N { a.b.M m = 1; M x = 2; } }\
+        """;
     ParsedSchema schema = protobuf(one, List.of());
 
     assertThat(schema.normalizedText())

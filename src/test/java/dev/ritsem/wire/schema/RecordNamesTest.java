@@ -57,11 +57,10 @@ class RecordNamesTest {
   private static Stream<String> messages(String outer, List<? extends TypeElement> types) {
     return types.stream()
         .filter(MessageElement.class::isInstance)
-        .flatMap(
-            type -> {
-              String name = outer + "." + type.getName();
-              return Stream.concat(Stream.of(name), messages(name, type.getNestedTypes()));
-            });
+        .flatMap(type -> {
+          String name = outer + "." + type.getName();
+          return Stream.concat(Stream.of(name), messages(name, type.getNestedTypes()));
+        });
   }
 
   /** Parsed, they take over 10 MB. */

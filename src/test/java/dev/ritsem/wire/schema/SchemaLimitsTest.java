@@ -283,14 +283,13 @@ class SchemaLimitsTest {
   void isReadAndComparedInLittleTimeOrRefused(
       SchemaType type, String name, String text, String reason) throws Exception {
     assertThat(
-            withSmallStack(
-                () -> {
-                  ParsedSchema schema = type.parse(text, List.of());
-                  assertThat(schema.normalizedText()).isNotEmpty();
-                  assertThat(schema.text("serialized") + schema.text("resolved")).isNotEmpty();
-                  assertThat(schema.problemsReading(type.parse(text, List.of()))).isEmpty();
-                  return "";
-                }))
+            withSmallStack(() -> {
+              ParsedSchema schema = type.parse(text, List.of());
+              assertThat(schema.normalizedText()).isNotEmpty();
+              assertThat(schema.text("serialized") + schema.text("resolved")).isNotEmpty();
+              assertThat(schema.problemsReading(type.parse(text, List.of()))).isEmpty();
+              return "";
+            }))
         .contains(reason);
   }
 
@@ -458,10 +457,8 @@ class SchemaLimitsTest {
   @Test
   void escapedCommasOfAFieldMaskCount() {
     assertThatIOException()
-        .isThrownBy(
-            () ->
-                withWellKnownTypes()
-                    .bytesOf("{\"mask\":\"%s\"}".formatted("a\\u002c".repeat(200_000))))
+        .isThrownBy(() ->
+            withWellKnownTypes().bytesOf("{\"mask\":\"%s\"}".formatted("a\\u002c".repeat(200_000))))
         .withMessageContaining("memory");
   }
 
@@ -530,11 +527,10 @@ class SchemaLimitsTest {
     // The second time, the compiler may have made the frames of the stack larger.
     for (int i = 0; i < 2; i++) {
       assertThat(
-              withSmallStack(
-                  () ->
-                      type.parse(now, List.of())
-                          .problemsReading(type.parse(before, List.of()))
-                          .toString()))
+              withSmallStack(() ->
+                  type.parse(now, List.of())
+                      .problemsReading(type.parse(before, List.of()))
+                      .toString()))
           .contains("too complex to compare");
     }
   }
@@ -579,14 +575,13 @@ class SchemaLimitsTest {
       SchemaType type, String text, List<ReferencedSchema> references, String reason)
       throws Exception {
     assertThat(
-            withSmallStack(
-                () -> {
-                  ParsedSchema schema = type.parse(text, references);
-                  assertThat(schema.normalizedText()).isNotEmpty();
-                  assertThat(schema.text("serialized") + schema.text("resolved")).isNotEmpty();
-                  assertThat(schema.problemsReading(type.parse(text, references))).isEmpty();
-                  return "";
-                }))
+            withSmallStack(() -> {
+              ParsedSchema schema = type.parse(text, references);
+              assertThat(schema.normalizedText()).isNotEmpty();
+              assertThat(schema.text("serialized") + schema.text("resolved")).isNotEmpty();
+              assertThat(schema.problemsReading(type.parse(text, references))).isEmpty();
+              return "";
+            }))
         .contains(reason);
   }
 

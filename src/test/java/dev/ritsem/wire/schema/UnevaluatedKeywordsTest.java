@@ -25,14 +25,14 @@ class UnevaluatedKeywordsTest {
       quoteCharacter = '`',
       textBlock =
           """
-      true  | 'properties':{'a':{}},UP:false                 | 'properties':{'a':{},'b':{'type':'null'}},UP:false
-      false | 'properties':{'a':{},'b':{}},UP:false          | 'properties':{'a':{}},UP:false
-      true  | 'allOf':[{'properties':{'a':{}}}],UP:false     | 'allOf':[{'properties':{'a':{},'b':{'type':'null'}}}],UP:false
-      false | 'allOf':[{'properties':{'a':{}}}],UP:false     | 'allOf':[{}],UP:false
-      true  | 'prefixItems':[{}],UI:false                    | 'prefixItems':[{},{'type':'null'}],UI:false
-      false | 'prefixItems':[{},{}],UI:{'type':'string'}     | 'prefixItems':[{}],UI:{'type':'string'}
-      false | 'anyOf':[{}],'prefixItems':[{},{}],UI:false    | 'anyOf':[{}],'prefixItems':[{}],UI:false
-      """)
+          true  | 'properties':{'a':{}},UP:false                 | 'properties':{'a':{},'b':{'type':'null'}},UP:false
+          false | 'properties':{'a':{},'b':{}},UP:false          | 'properties':{'a':{}},UP:false
+          true  | 'allOf':[{'properties':{'a':{}}}],UP:false     | 'allOf':[{'properties':{'a':{},'b':{'type':'null'}}}],UP:false
+          false | 'allOf':[{'properties':{'a':{}}}],UP:false     | 'allOf':[{}],UP:false
+          true  | 'prefixItems':[{}],UI:false                    | 'prefixItems':[{},{'type':'null'}],UI:false
+          false | 'prefixItems':[{},{}],UI:{'type':'string'}     | 'prefixItems':[{}],UI:{'type':'string'}
+          false | 'anyOf':[{}],'prefixItems':[{},{}],UI:false    | 'anyOf':[{}],'prefixItems':[{}],UI:false
+          """)
   void theyCloseObjectsAndArrays(boolean compatible, String before, String now) throws Exception {
     assertThat(schema(now).problemsReading(schema(before)).isEmpty()).isEqualTo(compatible);
   }

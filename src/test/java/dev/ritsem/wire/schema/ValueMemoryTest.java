@@ -100,7 +100,8 @@ class ValueMemoryTest {
           case AVRO ->
               """
               {"type": "record", "name": "M", "fields": [{"name": "all", "type": {"type": "array",
-                "items": {"type": "map", "values": "int"}}}]}""";
+                "items": {"type": "map", "values": "int"}}}]}\
+              """;
           case JSON -> "{\"type\": \"object\"}";
           case PROTOBUF ->
               "syntax = \"proto3\"; message M { repeated N all = 1; } message N { int32 a = 1; }";

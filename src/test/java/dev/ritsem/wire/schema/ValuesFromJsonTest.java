@@ -145,7 +145,8 @@ class ValuesFromJsonTest {
     ParsedSchema schema =
         SchemaType.AVRO.parse(
             """
-        {"type":"record","name":"R","fields":[{"name":"r","type":"R","default":{}}]}""",
+            {"type":"record","name":"R","fields":[{"name":"r","type":"R","default":{}}]}\
+            """,
             List.of());
 
     assertThatThrownBy(() -> schema.bytesOf("{}")).isInstanceOf(IOException.class);
@@ -174,10 +175,8 @@ class ValuesFromJsonTest {
     ParsedSchema schema = SchemaType.AVRO.parse(text, List.of());
 
     assertThat(List.of(JSON.readTree("{}"), JSON.readTree(schema.example().toString())))
-        .allSatisfy(
-            value ->
-                assertThat(schema.readJson(value))
-                    .isEqualTo(ByteBuffer.wrap(expected.toByteArray())));
+        .allSatisfy(value ->
+            assertThat(schema.readJson(value)).isEqualTo(ByteBuffer.wrap(expected.toByteArray())));
   }
 
   @Test

@@ -18,7 +18,8 @@ class WrittenValueTest {
   private static final String RIDE =
       """
       {"type": "record", "name": "Ride", "fields": [
-        {"name": "km", "type": "int"}, {"name": "note", "type": ["null", "string"]}]}""";
+        {"name": "km", "type": "int"}, {"name": "note", "type": ["null", "string"]}]}\
+      """;
 
   @Test
   void avroValuesAreWrittenInBinaryForm() throws Exception {
@@ -37,14 +38,14 @@ class WrittenValueTest {
       quoteCharacter = '`',
       textBlock =
           """
-      AVRO | ["null",{"type":"long","logicalType":"timestamp-millis"}] | {"long":1700000000000}
-      AVRO | {"type":"map","values":["null",{"type":"fixed","name":"a.F","size":1}]} | {"n":null,"k":{"a.F":"ÿ"}}
-      AVRO | [{"type":"array","items":"float"},"int"] | {"array":[0.1,-0.0,"NaN"]}
-      AVRO | {"type":"record","name":"R","fields":[{"name":"d","type":{"type":"int","logicalType":"date"}}]} | {"d":7}
-      AVRO | {"type":"bytes","logicalType":"decimal","precision":6,"scale":2} | "\\u0004Ò"
-      PROTOBUF | syntax = "proto3"; message M { int64 from_id = 1; bool b = 2; } | {"fromId":"9007199254740993","b":false}
-      PROTOBUF | syntax = "proto3"; import "google/protobuf/duration.proto"; message M { google.protobuf.Duration d = 1; } | {"d":"1.500s"}
-      """)
+          AVRO | ["null",{"type":"long","logicalType":"timestamp-millis"}] | {"long":1700000000000}
+          AVRO | {"type":"map","values":["null",{"type":"fixed","name":"a.F","size":1}]} | {"n":null,"k":{"a.F":"ÿ"}}
+          AVRO | [{"type":"array","items":"float"},"int"] | {"array":[0.1,-0.0,"NaN"]}
+          AVRO | {"type":"record","name":"R","fields":[{"name":"d","type":{"type":"int","logicalType":"date"}}]} | {"d":7}
+          AVRO | {"type":"bytes","logicalType":"decimal","precision":6,"scale":2} | "\\u0004Ò"
+          PROTOBUF | syntax = "proto3"; message M { int64 from_id = 1; bool b = 2; } | {"fromId":"9007199254740993","b":false}
+          PROTOBUF | syntax = "proto3"; import "google/protobuf/duration.proto"; message M { google.protobuf.Duration d = 1; } | {"d":"1.500s"}
+          """)
   void standardJsonComesBackAsItWasWritten(SchemaType type, String text, String value)
       throws Exception {
     ParsedSchema schema = type.parse(text, List.of());

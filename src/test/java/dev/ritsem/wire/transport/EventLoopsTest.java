@@ -55,15 +55,14 @@ class EventLoopsTest {
     loops
         .executors()
         .get(0)
-        .execute(
-            () -> {
-              busy.countDown();
-              try {
-                ending.await();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        .execute(() -> {
+          busy.countDown();
+          try {
+            ending.await();
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     busy.await();
 
     CompletionStage<Void> closed = loops.close(Duration.ofSeconds(5));
@@ -97,15 +96,14 @@ class EventLoopsTest {
             .channel();
     CountDownLatch busy = new CountDownLatch(1);
     port.eventLoop()
-        .execute(
-            () -> {
-              busy.countDown();
-              connected.join();
-              long endNanos = SystemClock.INSTANCE.nanoTime() + PollingEventLoop.TASK_NANOS_MAX;
-              while (SystemClock.INSTANCE.nanoTime() - endNanos < 0) {
-                Thread.onSpinWait();
-              }
-            });
+        .execute(() -> {
+          busy.countDown();
+          connected.join();
+          long endNanos = SystemClock.INSTANCE.nanoTime() + PollingEventLoop.TASK_NANOS_MAX;
+          while (SystemClock.INSTANCE.nanoTime() - endNanos < 0) {
+            Thread.onSpinWait();
+          }
+        });
     busy.await();
     Future<?> next = port.eventLoop().submit(() -> order.add("task"));
 

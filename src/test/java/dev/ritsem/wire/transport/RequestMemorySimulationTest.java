@@ -275,11 +275,10 @@ class RequestMemorySimulationTest {
         memory.ofUnauthenticated(claim);
       } else {
         memory.ofKnown(owner, claim);
-        memory.evictIfUnfair(
-            reason -> {
-              assertThat(hostile).as("evicted: %s", reason).isTrue();
-              connection.close(reason);
-            });
+        memory.evictIfUnfair(reason -> {
+          assertThat(hostile).as("evicted: %s", reason).isTrue();
+          connection.close(reason);
+        });
       }
       connection.resumeReading();
     }

@@ -150,17 +150,16 @@ class SocketServerLimitsTest {
         RawClient client = fixture.connect();
         clients.add(client);
         Thread sender =
-            new Thread(
-                () -> {
-                  try {
-                    for (int n = 0; n < 5; n++) {
-                      client.ask(ApiKeys.PRODUCE, PRODUCE_VERSION, produce(new byte[3_000_000]));
-                      answered.incrementAndGet();
-                    }
-                  } catch (IOException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            new Thread(() -> {
+              try {
+                for (int n = 0; n < 5; n++) {
+                  client.ask(ApiKeys.PRODUCE, PRODUCE_VERSION, produce(new byte[3_000_000]));
+                  answered.incrementAndGet();
+                }
+              } catch (IOException e) {
+                throw new AssertionError(e);
+              }
+            });
         sender.start();
         senders.add(sender);
       }
@@ -373,9 +372,8 @@ class SocketServerLimitsTest {
         FetchResponseData response = (FetchResponseData) read.body();
         assertThat(response.responses().get(0).partitions())
             .hasSize(3)
-            .allMatch(
-                partition ->
-                    WireRecords.bytesOf(partition.records()).equals(ByteBuffer.wrap(records)));
+            .allMatch(partition ->
+                WireRecords.bytesOf(partition.records()).equals(ByteBuffer.wrap(records)));
       }
       await("each slice was released once", () -> released.get() == 12);
     }

@@ -99,12 +99,11 @@ final class ConsumeScenario {
       List<Integer> led = new ArrayList<>();
       metadata
           .partitions()
-          .forEach(
-              (index, partition) -> {
-                if (partition.leader() == broker.getKey()) {
-                  led.add(index);
-                }
-              });
+          .forEach((index, partition) -> {
+            if (partition.leader() == broker.getKey()) {
+              led.add(index);
+            }
+          });
       if (!led.isEmpty()) {
         Thread reader =
             new Thread(

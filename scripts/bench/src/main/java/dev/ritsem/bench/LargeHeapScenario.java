@@ -164,9 +164,8 @@ final class LargeHeapScenario {
       Map<Integer, List<Integer>> led = new HashMap<>();
       metadata
           .partitions()
-          .forEach(
-              (partition, state) ->
-                  led.computeIfAbsent(state.leader(), leader -> new ArrayList<>()).add(partition));
+          .forEach((partition, state) ->
+              led.computeIfAbsent(state.leader(), leader -> new ArrayList<>()).add(partition));
       for (int leader : led.keySet()) {
         leaders.put(
             new WireClient(metadata.brokers().get(leader), WRITE_LIMIT_MS), led.get(leader));

@@ -88,10 +88,8 @@ final class RevenueLoad implements AutoCloseable {
 
   private int keyIn(int partition, int partitions) {
     return IntStream.range(0, keys.length)
-        .filter(
-            key ->
-                Utils.toPositive(Utils.murmur2(keys[key].getBytes(UTF_8))) % partitions
-                    == partition)
+        .filter(key ->
+            Utils.toPositive(Utils.murmur2(keys[key].getBytes(UTF_8))) % partitions == partition)
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("too few keys for all partitions"));
   }

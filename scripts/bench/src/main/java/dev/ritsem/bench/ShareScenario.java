@@ -83,15 +83,14 @@ final class ShareScenario {
     List<Future<?>> members = new ArrayList<>();
     for (int i = 0; i < consumers; i++) {
       members.add(
-          threads.submit(
-              () -> {
-                try (KafkaShareConsumer<byte[], byte[]> consumer = consumer(group)) {
-                  consumer.subscribe(List.of(topic));
-                  while (!isStopping.get()) {
-                    seen.addAndGet(consumer.poll(Duration.ofMillis(100)).count());
-                  }
-                }
-              }));
+          threads.submit(() -> {
+            try (KafkaShareConsumer<byte[], byte[]> consumer = consumer(group)) {
+              consumer.subscribe(List.of(topic));
+              while (!isStopping.get()) {
+                seen.addAndGet(consumer.poll(Duration.ofMillis(100)).count());
+              }
+            }
+          }));
     }
     // Members of Apache Kafka wait for their partitions for the time of a heartbeat.
     for (int tenth = 0; tenth < FIRST_LIMIT_S * 10 && seen.get() == 0; tenth++) {

@@ -144,11 +144,10 @@ final class StateScenario implements AutoCloseable {
             .members();
     return members.size() == 2
         && members.stream()
-            .allMatch(
-                member ->
-                    member.assignment().equals(member.targetAssignment())
-                        && !member.assignment().activeTasks().isEmpty()
-                        && !member.assignment().standbyTasks().isEmpty());
+            .allMatch(member ->
+                member.assignment().equals(member.targetAssignment())
+                    && !member.assignment().activeTasks().isEmpty()
+                    && !member.assignment().standbyTasks().isEmpty());
   }
 
   /** Every tick closes a window in every partition. */

@@ -154,12 +154,11 @@ final class WireClient implements Closeable {
     writeVarint(request, 2);
     writeString(request, topic);
     writeVarint(request, batches.size() + 1);
-    batches.forEach(
-        (partition, batch) -> {
-          request.putInt(partition);
-          writeVarint(request, batch.length + 1);
-          noTags(request.put(batch));
-        });
+    batches.forEach((partition, batch) -> {
+      request.putInt(partition);
+      writeVarint(request, batch.length + 1);
+      noTags(request.put(batch));
+    });
     return end(noTags(noTags(request)));
   }
 

@@ -54,13 +54,12 @@ record Writability(double firstS, double allS) {
       byte[] batch = WireBytes.batch(new byte[10], 1);
       metadata
           .partitions()
-          .forEach(
-              (index, partition) -> {
-                InetSocketAddress leader = metadata.brokers().get(partition.leader());
-                if (leader != null && wanted.contains(index)) {
-                  batches.computeIfAbsent(leader, key -> new TreeMap<>()).put(index, batch);
-                }
-              });
+          .forEach((index, partition) -> {
+            InetSocketAddress leader = metadata.brokers().get(partition.leader());
+            if (leader != null && wanted.contains(index)) {
+              batches.computeIfAbsent(leader, key -> new TreeMap<>()).put(index, batch);
+            }
+          });
     }
     return batches;
   }
@@ -80,12 +79,11 @@ record Writability(double firstS, double allS) {
       }
       client
           .produce(-1, topic, batches)
-          .forEach(
-              (partition, error) -> {
-                if (error == 0) {
-                  written.add(partition);
-                }
-              });
+          .forEach((partition, error) -> {
+            if (error == 0) {
+              written.add(partition);
+            }
+          });
     } catch (IOException down) {
       WireClient dead = clients.remove(leader);
       if (dead != null) {

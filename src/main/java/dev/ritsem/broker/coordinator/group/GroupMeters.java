@@ -49,12 +49,11 @@ public final class GroupMeters {
     } else if (event instanceof OffsetRemoved) {
       (expiring ? expirations : deletions).mark();
     } else {
-      rebalances.forEach(
-          (type, meter) -> {
-            if (type.rebalance().test(event)) {
-              meter.mark();
-            }
-          });
+      rebalances.forEach((type, meter) -> {
+        if (type.rebalance().test(event)) {
+          meter.mark();
+        }
+      });
     }
   }
 }

@@ -154,10 +154,9 @@ public final class GroupMetrics implements MetricsSource {
 
   private List<LagRow> lags() {
     return single.values().stream()
-        .flatMap(
-            group ->
-                group.lags().entrySet().stream()
-                    .map(lag -> new LagRow(group.id(), lag.getKey(), lag.getValue())))
+        .flatMap(group ->
+            group.lags().entrySet().stream()
+                .map(lag -> new LagRow(group.id(), lag.getKey(), lag.getValue())))
         .toList();
   }
 
@@ -224,9 +223,8 @@ public final class GroupMetrics implements MetricsSource {
     Map<TopicPartition, Long> lags = new HashMap<>();
     group
         .offsets()
-        .forEach(
-            (partition, offset) ->
-                end(partition).ifPresent(end -> lags.put(partition, Math.max(0, end - offset))));
+        .forEach((partition, offset) ->
+            end(partition).ifPresent(end -> lags.put(partition, Math.max(0, end - offset))));
     return new GroupRow(
         group.listing().groupId(),
         group.members(),
@@ -256,17 +254,16 @@ public final class GroupMetrics implements MetricsSource {
         metrics.remove(gone);
       }
     }
-    values.forEach(
-        (name, value) -> {
-          AtomicLong known = shown.get(name);
-          if (known == null) {
-            AtomicLong fresh = new AtomicLong(value);
-            shown.put(name, fresh);
-            metrics.gauge(name, fresh::get);
-          } else {
-            known.set(value);
-          }
-        });
+    values.forEach((name, value) -> {
+      AtomicLong known = shown.get(name);
+      if (known == null) {
+        AtomicLong fresh = new AtomicLong(value);
+        shown.put(name, fresh);
+        metrics.gauge(name, fresh::get);
+      } else {
+        known.set(value);
+      }
+    });
   }
 
   /** Removes all values; later samples have no effect. */

@@ -127,13 +127,12 @@ public final class ShareStateFormat implements CoordinatorEventFormat<ShareState
   }
 
   private static List<StateBatch> batches(FieldReader in) {
-    return in.array(
-        () -> {
-          StateBatch batch =
-              new StateBatch(in.int64(), in.int64(), DeliveryState.of(in.int8()), in.int16());
-          in.endOfStructure();
-          return batch;
-        });
+    return in.array(() -> {
+      StateBatch batch =
+          new StateBatch(in.int64(), in.int64(), DeliveryState.of(in.int8()), in.int16());
+      in.endOfStructure();
+      return batch;
+    });
   }
 
   private static int completeCount(FieldReader in) {

@@ -106,13 +106,12 @@ public final class ShareStatePruning implements Runnable {
       return NOTHING;
     }
     return rewrite(keys.iterator())
-        .thenAccept(
-            isWhole -> {
-              // Otherwise the records stay until the next time.
-              if (isWhole) {
-                delete(partition, end);
-              }
-            });
+        .thenAccept(isWhole -> {
+          // Otherwise the records stay until the next time.
+          if (isWhole) {
+            delete(partition, end);
+          }
+        });
   }
 
   /**
@@ -151,16 +150,15 @@ public final class ShareStatePruning implements Runnable {
   private void delete(Partition partition, long before) {
     CompletionStage<DeleteRecordsResult> deleted = partition.deleteRecords(before);
     Callbacks.logFailure(
-        deleted.thenAccept(
-            result -> {
-              logger.debug(
-                  "{}: deleted the records before offset {}: {}",
-                  partition.id().topicPartition(),
-                  before,
-                  result.error());
-              if (result.error() == ErrorCode.NONE) {
-                metrics.pruned(partition.id().partition(), before);
-              }
-            }));
+        deleted.thenAccept(result -> {
+          logger.debug(
+              "{}: deleted the records before offset {}: {}",
+              partition.id().topicPartition(),
+              before,
+              result.error());
+          if (result.error() == ErrorCode.NONE) {
+            metrics.pruned(partition.id().partition(), before);
+          }
+        }));
   }
 }

@@ -139,16 +139,14 @@ public final class TransactionCoordinator {
     CompletionStage<List<TransactionListing>> visible =
         coordinators
             .<TransactionListing>collect(TransactionStateMachine::listing)
-            .thenApply(
-                listings ->
-                    filter.select(listings, clock.nowMs()).stream()
-                        .filter(one -> mayDescribe.test(one.transactionalId()))
-                        .toList());
+            .thenApply(listings ->
+                filter.select(listings, clock.nowMs()).stream()
+                    .filter(one -> mayDescribe.test(one.transactionalId()))
+                    .toList());
     String pattern = filter.idPattern();
     return pattern == null || pattern.isEmpty()
         ? visible
-        : visible.thenCompose(
-            listings ->
-                patterns.select(account, pattern, listings, TransactionListing::transactionalId));
+        : visible.thenCompose(listings ->
+            patterns.select(account, pattern, listings, TransactionListing::transactionalId));
   }
 }

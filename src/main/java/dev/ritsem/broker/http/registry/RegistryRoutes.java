@@ -45,11 +45,10 @@ public final class RegistryRoutes {
     for (Map.Entry<String, String> option : operation.options().entrySet()) {
       plan = plan.option(option.getKey(), option.getValue());
     }
-    return plan.answerLater(
-        call ->
-            registry
-                .answer(registryCall(operation, call), call.access())
-                .thenApply(RegistryRoutes::document));
+    return plan.answerLater(call ->
+        registry
+            .answer(registryCall(operation, call), call.access())
+            .thenApply(RegistryRoutes::document));
   }
 
   private static RegistryCall registryCall(RegistryOperation operation, HttpCall call) {

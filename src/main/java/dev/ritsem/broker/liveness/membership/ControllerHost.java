@@ -120,10 +120,9 @@ public final class ControllerHost extends AbstractBehavior<ControllerHost.Comman
         tree.spawn(Supervised.resuming(FORWARDER, ControllerForwarder.create()), FORWARDER);
     ActorRef<Command> host =
         tree.spawn(
-            Behaviors.setup(
-                context ->
-                    Behaviors.withTimers(
-                        timers -> new ControllerHost(context, timers, parts, forwarder))),
+            Behaviors.setup(context ->
+                Behaviors.withTimers(
+                    timers -> new ControllerHost(context, timers, parts, forwarder))),
             NAME);
     DowningByMajority.reportLostMembers(system, lost -> host.tell(new Lost(Set.copyOf(lost))));
     return forwarder;

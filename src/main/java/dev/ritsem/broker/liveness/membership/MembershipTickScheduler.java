@@ -91,10 +91,9 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
         .matchEquals(CHECK, check -> check())
         .match(CurrentClusterState.class, this::onState)
         .match(ClusterDomainEvent.class, this::onMembershipEvent)
-        .matchAny(
-            other ->
-                ClusterInternals.responder(other)
-                    .ifPresent(from -> monitor.responded(from, members(cluster.state()))))
+        .matchAny(other ->
+            ClusterInternals.responder(other)
+                .ifPresent(from -> monitor.responded(from, members(cluster.state()))))
         .build();
   }
 

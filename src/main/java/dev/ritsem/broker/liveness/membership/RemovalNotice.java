@@ -32,15 +32,14 @@ public final class RemovalNotice {
 
   private static Behavior<MemberRemoved> notifying(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
-    return Behaviors.receiveMessage(
-        removed -> {
-          // A node whose own membership ends receives this event about all members.
-          if (removed.previousStatus().equals(MemberStatus.down())
-              && !cluster.isTerminated()
-              && !removed.member().address().equals(cluster.selfMember().address())) {
-            new ClusterInternals(system).sendQuarantined(removed.member().uniqueAddress());
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(removed -> {
+      // A node whose own membership ends receives this event about all members.
+      if (removed.previousStatus().equals(MemberStatus.down())
+          && !cluster.isTerminated()
+          && !removed.member().address().equals(cluster.selfMember().address())) {
+        new ClusterInternals(system).sendQuarantined(removed.member().uniqueAddress());
+      }
+      return Behaviors.same();
+    });
   }
 }

@@ -44,14 +44,13 @@ final class Erasure {
   static BatchFilter filter(RecordBatch batch, OffsetMap erased) {
     BitSet removed = new BitSet();
     try (RecordIterator records = RecordIterator.bounded(batch)) {
-      records.forEachRemaining(
-          record -> {
-            KeyCondition condition = KeyCondition.of(record);
-            if (condition != null
-                && condition.isErasedBy(erased.get(Objects.requireNonNull(record.key())))) {
-              removed.set((int) (record.offset() - batch.baseOffset()));
-            }
-          });
+      records.forEachRemaining(record -> {
+        KeyCondition condition = KeyCondition.of(record);
+        if (condition != null
+            && condition.isErasedBy(erased.get(Objects.requireNonNull(record.key())))) {
+          removed.set((int) (record.offset() - batch.baseOffset()));
+        }
+      });
     }
     return BatchFilter.apply(
         batch, (offset, key, tombstone) -> !removed.get((int) (offset - batch.baseOffset())));

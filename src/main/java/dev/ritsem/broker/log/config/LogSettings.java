@@ -428,10 +428,9 @@ public final class LogSettings {
             .distinct()
             .toList();
     whyNotCordoned(settings.get(CORDONED_LOG_DIRS), names)
-        .ifPresent(
-            reason -> {
-              throw new SettingsException(reason);
-            });
+        .ifPresent(reason -> {
+          throw new SettingsException(reason);
+        });
     return names.stream().map(Path::of).toList();
   }
 

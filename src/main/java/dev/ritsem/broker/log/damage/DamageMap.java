@@ -67,12 +67,11 @@ public final class DamageMap {
    */
   public boolean endsWithMovedBatch() {
     return found.stream()
-        .anyMatch(
-            run ->
-                run.endPosition() == bounds.sizeInBytes()
-                    && run.baseOffset() > nextOffset()
-                    && run.nextOffset() <= bounds.keptOffset()
-                    && run.evidence() == BatchRun.Evidence.NONE);
+        .anyMatch(run ->
+            run.endPosition() == bounds.sizeInBytes()
+                && run.baseOffset() > nextOffset()
+                && run.nextOffset() <= bounds.keptOffset()
+                && run.evidence() == BatchRun.Evidence.NONE);
   }
 
   /** Whether intact batches follow damage that has an offset or later ones. */
@@ -85,10 +84,9 @@ public final class DamageMap {
   public boolean mayHideKeptBatch(Damage damage) {
     return found.stream()
         .filter(run -> run.position() >= damage.position() && run.position() < damage.endPosition())
-        .anyMatch(
-            run ->
-                Math.max(run.baseOffset(), damage.offsets().from())
-                    < Math.min(run.nextOffset(), bounds.keptOffset()));
+        .anyMatch(run ->
+            Math.max(run.baseOffset(), damage.offsets().from())
+                < Math.min(run.nextOffset(), bounds.keptOffset()));
   }
 
   private boolean isPossible(BatchRun run) {

@@ -118,9 +118,8 @@ final class OffsetCheckpoint {
   /** Writes lower offsets of some partitions at once; those that are not lower change nothing. */
   synchronized void lower(Map<TopicPartition, Long> lowered) {
     Map<TopicPartition, Long> changed = inOrder(offsets);
-    lowered.forEach(
-        (partition, offset) ->
-            changed.computeIfPresent(partition, (same, old) -> Math.min(old, offset)));
+    lowered.forEach((partition, offset) ->
+        changed.computeIfPresent(partition, (same, old) -> Math.min(old, offset)));
     if (!changed.equals(offsets)) {
       write(changed);
     }

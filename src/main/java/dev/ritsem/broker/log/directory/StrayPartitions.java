@@ -111,12 +111,10 @@ public final class StrayPartitions {
   List<Path> of(TopicIdPartition id) {
     synchronized (removable) {
       return removable.entrySet().stream()
-          .filter(
-              stray ->
-                  stray
-                      .getKey()
-                      .endsWith(
-                          LogFileNames.strayDirectory(id, Long.toHexString(stray.getValue()))))
+          .filter(stray ->
+              stray
+                  .getKey()
+                  .endsWith(LogFileNames.strayDirectory(id, Long.toHexString(stray.getValue()))))
           .map(Map.Entry::getKey)
           .toList();
     }

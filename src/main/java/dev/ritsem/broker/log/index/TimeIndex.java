@@ -72,14 +72,13 @@ public final class TimeIndex {
 
   /** The last entry that is below both a timestamp and an offset: nothing before it is newer. */
   public @Nullable Entry lastBelow(long timestampMs, long offset) throws IOException {
-    return file.search(
-        entries ->
-            entry(
-                entries,
-                Math.min(
-                        entries.countBelow(TIMESTAMP, timestampMs),
-                        entries.countBelow(OFFSET, offset - baseOffset))
-                    - 1));
+    return file.search(entries ->
+        entry(
+            entries,
+            Math.min(
+                    entries.countBelow(TIMESTAMP, timestampMs),
+                    entries.countBelow(OFFSET, offset - baseOffset))
+                - 1));
   }
 
   private @Nullable Entry entry(IndexEntries entries, int index) throws IOException {

@@ -108,19 +108,18 @@ public final class TransactionIndex {
   public boolean collect(long fromOffset, long upToOffset, List<AbortedTransaction> overlapping)
       throws IOException {
     Boolean isComplete =
-        file.search(
-            entries -> {
-              for (int i = entries.countBelow(LAST_OFFSET, fromOffset); i < entries.count(); i++) {
-                AbortedTransaction aborted = entry(entries, i);
-                if (aborted.firstOffset() < upToOffset) {
-                  overlapping.add(aborted);
-                }
-                if (aborted.lastStableOffset() >= upToOffset) {
-                  return true;
-                }
-              }
-              return false;
-            });
+        file.search(entries -> {
+          for (int i = entries.countBelow(LAST_OFFSET, fromOffset); i < entries.count(); i++) {
+            AbortedTransaction aborted = entry(entries, i);
+            if (aborted.firstOffset() < upToOffset) {
+              overlapping.add(aborted);
+            }
+            if (aborted.lastStableOffset() >= upToOffset) {
+              return true;
+            }
+          }
+          return false;
+        });
     if (isComplete == null) {
       throw new CorruptFileException(file.path(), "it must be rebuilt");
     }

@@ -86,9 +86,8 @@ public final class ManifestMark {
     return disk.exists(directory)
         && disk.list(directory).stream()
             .map(entry -> NAME.matcher(entry.name()))
-            .anyMatch(
-                fields ->
-                    fields.matches() && Long.parseLong(fields.group(1)) == journaled.generation());
+            .anyMatch(fields ->
+                fields.matches() && Long.parseLong(fields.group(1)) == journaled.generation());
   }
 
   /** Removes the marks of a log that Apache Kafka gets, which would not keep them up to date. */

@@ -142,9 +142,8 @@ public final class ProducerState {
       return null;
     }
     return PackedBatches.stream(ofEarlierLeaders)
-        .filter(
-            one ->
-                one.firstSequence() == batch.baseSequence() && one.lastSequence() == lastSequence)
+        .filter(one ->
+            one.firstSequence() == batch.baseSequence() && one.lastSequence() == lastSequence)
         .filter(one -> lastOffset() - one.lastOffset() < RETRY_DISTANCE_MAX)
         .findFirst()
         .orElse(null);

@@ -495,10 +495,8 @@ public final class ProducerStates {
    *     looks idle, and may be about to repeat a batch
    */
   public void expireAgain(long nowMs, long expirationMs, Set<Long> known) {
-    removeIf(
-        producer ->
-            nowMs - producer.lastTimestamp() >= expirationMs
-                && !known.contains(producer.producerId()));
+    removeIf(producer ->
+        nowMs - producer.lastTimestamp() >= expirationMs && !known.contains(producer.producerId()));
   }
 
   /**
@@ -508,11 +506,10 @@ public final class ProducerStates {
    * @param thenMs the time of that call: the producers that it has spared may be idle by now
    */
   public void expireEarlyAgain(long thenMs, long oldBefore, Set<Long> known) {
-    removeIf(
-        producer ->
-            producer.batchCount() > 0
-                && isIdleForAnHour(producer, thenMs, oldBefore)
-                && !known.contains(producer.producerId()));
+    removeIf(producer ->
+        producer.batchCount() > 0
+            && isIdleForAnHour(producer, thenMs, oldBefore)
+            && !known.contains(producer.producerId()));
   }
 
   /** Whether producers should {@linkplain #expireEarly expire early}. */

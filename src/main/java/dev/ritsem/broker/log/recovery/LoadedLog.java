@@ -59,9 +59,8 @@ public record LoadedLog(
         .segments()
         .forEach(one -> sealedBytes.put(one.baseOffset(), one.sizeInBytes()));
     return segments.stream()
-        .anyMatch(
-            one ->
-                one.sizeInBytes() > sealedBytes.getOrDefault(one.baseOffset(), Integer.MAX_VALUE));
+        .anyMatch(one ->
+            one.sizeInBytes() > sealedBytes.getOrDefault(one.baseOffset(), Integer.MAX_VALUE));
   }
 
   /**

@@ -68,16 +68,15 @@ public final class SegmentHealth {
    * because it may be in bytes that were read before they went bad.
    */
   public void verified(List<Damage> found, Findings atStart) {
-    change(
-        known -> {
-          if (known.equals(atStart)) {
-            return new Findings(List.copyOf(found), false);
-          }
-          return known.damage().containsAll(found)
-              ? known
-              : new Findings(
-                  found.containsAll(known.damage()) ? List.copyOf(found) : known.damage(), true);
-        });
+    change(known -> {
+      if (known.equals(atStart)) {
+        return new Findings(List.copyOf(found), false);
+      }
+      return known.damage().containsAll(found)
+          ? known
+          : new Findings(
+              found.containsAll(known.damage()) ? List.copyOf(found) : known.damage(), true);
+    });
   }
 
   private void change(UnaryOperator<Findings> change) {

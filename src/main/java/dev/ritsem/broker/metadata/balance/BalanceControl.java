@@ -137,14 +137,13 @@ public final class BalanceControl implements SubjectControl {
     List<TopicPartition> ended = new ArrayList<>();
     before
         .moving()
-        .forEach(
-            ref -> {
-              if (isReassigned(now, ref)) {
-                moving.add(ref);
-              } else {
-                ended.addAll(partitions(now, List.of(ref)));
-              }
-            });
+        .forEach(ref -> {
+          if (isReassigned(now, ref)) {
+            moving.add(ref);
+          } else {
+            ended.addAll(partitions(now, List.of(ref)));
+          }
+        });
     for (NewReassignment one : begun) {
       TopicImage topic = Objects.requireNonNull(TopicsImage.of(now).find(one.partition().topic()));
       PartitionRef ref = new PartitionRef(topic.id(), one.partition().partition());

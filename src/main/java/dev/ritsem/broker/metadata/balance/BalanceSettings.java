@@ -88,11 +88,10 @@ public record BalanceSettings(
 
   boolean excludes(String topic) {
     return excludedTopics.stream()
-        .anyMatch(
-            name ->
-                name.endsWith("*")
-                    ? topic.startsWith(name.substring(0, name.length() - 1))
-                    : topic.equals(name));
+        .anyMatch(name ->
+            name.endsWith("*")
+                ? topic.startsWith(name.substring(0, name.length() - 1))
+                : topic.equals(name));
   }
 
   public static BalanceSettings of(Settings settings) {

@@ -102,11 +102,10 @@ public final class BalancerCore {
     BalanceImage state = BalanceImage.of(image);
     ClusterView view = new ClusterView(image, times, settings.lostAfter(), nowMs);
     return whyNot(image, state, settings, view, nowMs)
-        .orElseGet(
-            () ->
-                state.moving().isEmpty()
-                    ? new BalancerStatus(Phase.BALANCED, "no moves in progress")
-                    : copying(state, 0));
+        .orElseGet(() ->
+            state.moving().isEmpty()
+                ? new BalancerStatus(Phase.BALANCED, "no moves in progress")
+                : copying(state, 0));
   }
 
   private static BalancerStatus copying(BalanceImage state, int waiting) {
@@ -157,16 +156,15 @@ public final class BalancerCore {
       ClusterImage image, BalanceImage state, BalanceSettings settings, long nowMs) {
     List<PartitionRef> failed =
         state.moving().stream()
-            .filter(
-                ref -> {
-                  TopicImage topic = TopicsImage.of(image).find(ref.topicId());
-                  PartitionRegistration known = BalanceControl.find(image, ref);
-                  return topic != null
-                      && known != null
-                      && lacksTarget(image, known, nowMs)
-                      && MoveCancellation.changes(
-                          known, InSyncRacks.of(image, topic.configs(), settings.minRacks()));
-                })
+            .filter(ref -> {
+              TopicImage topic = TopicsImage.of(image).find(ref.topicId());
+              PartitionRegistration known = BalanceControl.find(image, ref);
+              return topic != null
+                  && known != null
+                  && lacksTarget(image, known, nowMs)
+                  && MoveCancellation.changes(
+                      known, InSyncRacks.of(image, topic.configs(), settings.minRacks()));
+            })
             .toList();
     return BalanceControl.partitions(image, failed);
   }
@@ -174,10 +172,9 @@ public final class BalancerCore {
   private boolean lacksTarget(ClusterImage image, PartitionRegistration partition, long nowMs) {
     BrokersImage brokers = BrokersImage.of(image);
     return partition.addingReplicas().stream()
-        .anyMatch(
-            target ->
-                !brokers.isActive(target)
-                    && times.sinceChange(target, nowMs).compareTo(TARGET_DOWN_MAX) >= 0);
+        .anyMatch(target ->
+            !brokers.isActive(target)
+                && times.sinceChange(target, nowMs).compareTo(TARGET_DOWN_MAX) >= 0);
   }
 
   /** Lost nodes are new when they return. Cordoned ones keep what they are. */
@@ -213,11 +210,9 @@ public final class BalancerCore {
     return BrokersImage.of(image).byId().keySet().stream()
         .filter(one -> times.sinceChange(one, nowMs).compareTo(CALM) < 0)
         .findFirst()
-        .map(
-            one ->
-                new BalancerStatus(
-                    Phase.WAITING,
-                    "node %s started or stopped less than a minute ago".formatted(one)));
+        .map(one ->
+            new BalancerStatus(
+                Phase.WAITING, "node %s started or stopped less than a minute ago".formatted(one)));
   }
 
   private static Optional<Reason> reason(
@@ -251,11 +246,9 @@ public final class BalancerCore {
           new AdvanceBalance(
               state,
               begun.stream()
-                  .map(
-                      move ->
-                          new NewReassignment(
-                              move.partition(),
-                              move.after().stream().map(BrokerId::value).toList()))
+                  .map(move ->
+                      new NewReassignment(
+                          move.partition(), move.after().stream().map(BrokerId::value).toList()))
                   .toList(),
               List.of(),
               state.settled(),
@@ -332,15 +325,13 @@ public final class BalancerCore {
     Optional<BrokerId> first =
         unmeasured.stream()
             .findFirst()
-            .or(
-                () ->
-                    scope == BalanceScope.NODES
-                        ? Optional.empty()
-                        : loads.missing().keySet().stream().min(Comparator.naturalOrder()));
+            .or(() ->
+                scope == BalanceScope.NODES
+                    ? Optional.empty()
+                    : loads.missing().keySet().stream().min(Comparator.naturalOrder()));
     return first
-        .map(
-            one ->
-                loads.missing().getOrDefault(one, "the load of node %s is unknown".formatted(one)))
+        .map(one ->
+            loads.missing().getOrDefault(one, "the load of node %s is unknown".formatted(one)))
         .orElse("");
   }
 

@@ -20,13 +20,12 @@ final class BrokerTimes {
   void observe(ClusterImage image, long nowMs) {
     Map<BrokerId, BrokerRegistration> registered = BrokersImage.of(image).byId();
     brokers.keySet().retainAll(registered.keySet());
-    registered.forEach(
-        (id, broker) -> {
-          Since known = brokers.get(id);
-          if (known == null || known.active() != broker.mayLead()) {
-            brokers.put(id, new Since(broker.mayLead(), nowMs));
-          }
-        });
+    registered.forEach((id, broker) -> {
+      Since known = brokers.get(id);
+      if (known == null || known.active() != broker.mayLead()) {
+        brokers.put(id, new Since(broker.mayLead(), nowMs));
+      }
+    });
   }
 
   /** How long the broker is in its present state. */

@@ -43,21 +43,20 @@ final class ClusterView {
             .collect(Collectors.toSet());
     BrokersImage.of(image)
         .byId()
-        .forEach(
-            (id, broker) -> {
-              boolean lost = times.sinceChange(id, nowMs).compareTo(lostAfter) >= 0;
-              Standing standing;
-              if (!broker.mayLead()) {
-                standing = lost ? Standing.LOST : Standing.DOWN;
-              } else if (balance.leaving().contains(id)) {
-                standing = Standing.LEAVING;
-              } else if (!usable.contains(id)) {
-                standing = Standing.CORDONED;
-              } else {
-                standing = balance.settled().contains(id) ? Standing.OPEN : Standing.JOINING;
-              }
-              standings.put(id, standing);
-            });
+        .forEach((id, broker) -> {
+          boolean lost = times.sinceChange(id, nowMs).compareTo(lostAfter) >= 0;
+          Standing standing;
+          if (!broker.mayLead()) {
+            standing = lost ? Standing.LOST : Standing.DOWN;
+          } else if (balance.leaving().contains(id)) {
+            standing = Standing.LEAVING;
+          } else if (!usable.contains(id)) {
+            standing = Standing.CORDONED;
+          } else {
+            standing = balance.settled().contains(id) ? Standing.OPEN : Standing.JOINING;
+          }
+          standings.put(id, standing);
+        });
   }
 
   /** The brokers of a kind. */
@@ -93,17 +92,16 @@ final class ClusterView {
   /** Brokers that have not responded get nothing; those that only replicas name are lost. */
   List<BalancedBroker> brokers(MeasuredLoads loads) {
     List<BalancedBroker> brokers = new ArrayList<>();
-    standings.forEach(
-        (id, standing) -> {
-          BrokerRegistration known = BrokersImage.of(image).find(id);
-          Long free = loads.freeBytes().get(id);
-          brokers.add(
-              new BalancedBroker(
-                  id,
-                  known == null ? null : known.rack(),
-                  free == null && standing.takes() ? Standing.SLOW : standing,
-                  free == null ? -1 : free));
-        });
+    standings.forEach((id, standing) -> {
+      BrokerRegistration known = BrokersImage.of(image).find(id);
+      Long free = loads.freeBytes().get(id);
+      brokers.add(
+          new BalancedBroker(
+              id,
+              known == null ? null : known.rack(),
+              free == null && standing.takes() ? Standing.SLOW : standing,
+              free == null ? -1 : free));
+    });
     Set<BrokerId> unregistered = new HashSet<>();
     for (TopicImage topic : TopicsImage.of(image).all()) {
       topic.partitions().forEach(one -> unregistered.addAll(one.replicas()));

@@ -300,15 +300,14 @@ final class PlanDraft {
 
   private List<BrokerLoad> brokerLoads() {
     return placement.brokers().stream()
-        .map(
-            broker ->
-                new BrokerLoad(
-                    new BrokerId(broker.id()),
-                    broker.replicas(),
-                    broker.leaders(),
-                    Math.round(broker.load(Resource.DATA)),
-                    broker.load(Resource.TRAFFIC_IN),
-                    broker.load(Resource.TRAFFIC_OUT)))
+        .map(broker ->
+            new BrokerLoad(
+                new BrokerId(broker.id()),
+                broker.replicas(),
+                broker.leaders(),
+                Math.round(broker.load(Resource.DATA)),
+                broker.load(Resource.TRAFFIC_IN),
+                broker.load(Resource.TRAFFIC_OUT)))
         .toList();
   }
 }

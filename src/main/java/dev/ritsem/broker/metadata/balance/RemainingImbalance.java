@@ -57,15 +57,14 @@ final class RemainingImbalance {
         .max(Comparator.comparingDouble(one -> one.load(resource, true)))
         .map(draft::whyKept)
         .map(why -> kept(broker, little, why))
-        .orElseGet(
-            () ->
-                new Obstacle(
-                    name(broker),
-                    little + ", and no partition is small enough to fill the gap",
-                    draft.placement().partitions().stream()
-                        .max(Comparator.comparingDouble(one -> one.load(resource, true)))
-                        .map(one -> remedyFor(draft.present(one).id().topic()))
-                        .orElseThrow()));
+        .orElseGet(() ->
+            new Obstacle(
+                name(broker),
+                little + ", and no partition is small enough to fill the gap",
+                draft.placement().partitions().stream()
+                    .max(Comparator.comparingDouble(one -> one.load(resource, true)))
+                    .map(one -> remedyFor(draft.present(one).id().topic()))
+                    .orElseThrow()));
   }
 
   private static Obstacle kept(PlacedBroker broker, String deviation, Obstacle why) {

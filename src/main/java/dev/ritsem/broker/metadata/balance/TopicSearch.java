@@ -85,18 +85,15 @@ final class TopicSearch {
   private boolean moveOneReplica(List<PlacedPartition> topic, PlacedBroker from, PlacedBroker to) {
     Optional<PlacedPartition> best =
         topic.stream()
-            .filter(
-                one ->
-                    one.position(from) != PlacedPartition.NONE
-                        && draft.mayMove(one, one.position(from), to))
+            .filter(one ->
+                one.position(from) != PlacedPartition.NONE
+                    && draft.mayMove(one, one.position(from), to))
             .limit(PARTITIONS_COMPARED)
             .max(
                 Comparator.comparingDouble(
                     one -> draft.shares().gain(one, one.position(from), to)));
-    best.ifPresent(
-        one ->
-            draft.move(
-                one, one.position(from), to, draft.isJoining(to) ? Cause.SHARE : Cause.TOPIC));
+    best.ifPresent(one ->
+        draft.move(one, one.position(from), to, draft.isJoining(to) ? Cause.SHARE : Cause.TOPIC));
     return best.isPresent();
   }
 

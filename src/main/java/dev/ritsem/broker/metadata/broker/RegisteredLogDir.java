@@ -27,12 +27,11 @@ public record RegisteredLogDir(String path, boolean cordoned, @Nullable String i
     Map<Path, String> ids =
         opened.stream().collect(Collectors.toMap(LogDirectory::path, LogDirectory::directoryId));
     return directories.stream()
-        .map(
-            directory ->
-                new RegisteredLogDir(
-                    directory.toAbsolutePath().toString(),
-                    LogSettings.isCordoned(settings, directory),
-                    ids.get(directory)))
+        .map(directory ->
+            new RegisteredLogDir(
+                directory.toAbsolutePath().toString(),
+                LogSettings.isCordoned(settings, directory),
+                ids.get(directory)))
         .toList();
   }
 }

@@ -55,10 +55,9 @@ public final class CordonedLogDirs {
     BrokerRegistration broker = id == null ? null : BrokersImage.of(image).find(id);
     if (broker != null) {
       LogSettings.whyNotCordoned(cordoned, paths(broker.logDirs()))
-          .ifPresent(
-              reason -> {
-                throw WireException.invalidRequest(reason);
-              });
+          .ifPresent(reason -> {
+            throw WireException.invalidRequest(reason);
+          });
     }
   }
 

@@ -116,13 +116,12 @@ public final class EffectiveSettings implements Supplier<Settings> {
   /** Calls the listener after each change, on the publishing thread. */
   public void onChange(Runnable listener) {
     AtomicReference<Settings> last = new AtomicReference<>(atStart);
-    images.subscribe(
-        image -> {
-          Settings now = get();
-          if (last.getAndSet(now) != now) {
-            listener.run();
-          }
-        });
+    images.subscribe(image -> {
+      Settings now = get();
+      if (last.getAndSet(now) != now) {
+        listener.run();
+      }
+    });
   }
 
   private BrokerConfigsImage configs() {

@@ -197,22 +197,13 @@ public final class ControllerActor
       CommitListener commits,
       ControllerEntrance entrance) {
     Behavior<Command> controller =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> {
-                      watchWriter(context);
-                      return entrance.droppingOverdue(
-                          new ControllerActor(
-                              context,
-                              timers,
-                              deployment,
-                              settings,
-                              core,
-                              observers,
-                              commits,
-                              entrance));
-                    }));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers -> {
+              watchWriter(context);
+              return entrance.droppingOverdue(
+                  new ControllerActor(
+                      context, timers, deployment, settings, core, observers, commits, entrance));
+            }));
     // All that matters is in the journal, so the actor recovers from any other failure.
     return Supervised.restarting(
         Restarts.CONTROLLER,
@@ -598,23 +589,21 @@ public final class ControllerActor
     List<List<MetadataEvent>> later = rest.writes().subList(1, rest.writes().size());
     if (later.isEmpty()) {
       return persist(write)
-          .thenRun(
-              after -> {
-                remaining = null;
-                commits.committed(write, after);
-                rest.whenDone().accept(after);
-                sendTurn();
-              })
+          .thenRun(after -> {
+            remaining = null;
+            commits.committed(write, after);
+            rest.whenDone().accept(after);
+            sendTurn();
+          })
           .thenNoReply()
           .thenUnstashAll();
     }
     return persist(write)
-        .thenRun(
-            after -> {
-              remaining = new RemainingWrites(later, rest.whenDone());
-              commits.committed(write, after);
-              context.getSelf().tell(new ContinueWriting());
-            })
+        .thenRun(after -> {
+          remaining = new RemainingWrites(later, rest.whenDone());
+          commits.committed(write, after);
+          context.getSelf().tell(new ContinueWriting());
+        })
         .thenNoReply();
   }
 

@@ -112,13 +112,12 @@ public final class ControllerProxy implements Controller {
       return response;
     }
     return response
-        .handle(
-            (value, failure) -> {
-              boolean lost =
-                  failure instanceof WireException refusal
-                      && refusal.error() == ErrorCode.REQUEST_TIMED_OUT;
-              return lost ? ask(request, timeout, retries - 1) : response;
-            })
+        .handle((value, failure) -> {
+          boolean lost =
+              failure instanceof WireException refusal
+                  && refusal.error() == ErrorCode.REQUEST_TIMED_OUT;
+          return lost ? ask(request, timeout, retries - 1) : response;
+        })
         .thenCompose(stage -> stage);
   }
 

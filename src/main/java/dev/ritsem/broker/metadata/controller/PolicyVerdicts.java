@@ -85,11 +85,10 @@ public final class PolicyVerdicts {
   CompletionStage<PolicyVerdicts> completed(String account) {
     return policies
         .evaluate(account, List.copyOf(missing))
-        .thenApply(
-            verdicts -> {
-              Map<PolicyCheck, Optional<WireException>> all = new HashMap<>(known);
-              all.putAll(verdicts);
-              return new PolicyVerdicts(policies, all, round + 1);
-            });
+        .thenApply(verdicts -> {
+          Map<PolicyCheck, Optional<WireException>> all = new HashMap<>(known);
+          all.putAll(verdicts);
+          return new PolicyVerdicts(policies, all, round + 1);
+        });
   }
 }

@@ -36,12 +36,11 @@ public final class FeatureControl implements SubjectControl {
     for (FeatureUpdate update : updates) {
       short present = finalized.getOrDefault(update.feature(), (short) 0);
       refusal(update, present)
-          .ifPresent(
-              reason -> {
-                throw refused(
-                    "Invalid update version %s for feature %s. %s"
-                        .formatted(update.level(), update.feature(), reason));
-              });
+          .ifPresent(reason -> {
+            throw refused(
+                "Invalid update version %s for feature %s. %s"
+                    .formatted(update.level(), update.feature(), reason));
+          });
       if (update.feature().equals(SupportedFeatures.METADATA_VERSION)
           && SupportedFeatures.losesMetadata(present, update.level())) {
         throw refused(

@@ -17,13 +17,12 @@ public record ChangesRecorded(List<RecordedChange> changes) implements MetadataE
   @Override
   public long storedBytesMax() {
     return changes.stream()
-        .mapToLong(
-            change ->
-                FIELDS_BYTES
-                    + CborFields.bytesMax(change.kind())
-                    + CborFields.bytesMax(change.subject())
-                    + CborFields.bytesMax(change.text())
-                    + (change.client() == null ? 0 : CborFields.bytesMax(change.client())))
+        .mapToLong(change ->
+            FIELDS_BYTES
+                + CborFields.bytesMax(change.kind())
+                + CborFields.bytesMax(change.subject())
+                + CborFields.bytesMax(change.text())
+                + (change.client() == null ? 0 : CborFields.bytesMax(change.client())))
         .sum();
   }
 

@@ -43,10 +43,9 @@ public final class HistoryRecorder {
               .filter(one -> one.version() > before)
               .collect(Collectors.groupingBy(RecordedChange::subject));
       return changes.stream()
-          .filter(
-              change ->
-                  newer.getOrDefault(change.subject(), List.of()).stream()
-                      .noneMatch(one -> one.covers(change)))
+          .filter(change ->
+              newer.getOrDefault(change.subject(), List.of()).stream()
+                  .noneMatch(one -> one.covers(change)))
           .toList();
     }
 

@@ -144,15 +144,14 @@ public final class ImageChanges {
   }
 
   private void addDamage() {
-    damage.forEach(
-        (text, partitions) -> {
-          if (partitions.size() > PARTITIONS_NAMED) {
-            add(RecordedChange.DAMAGE, partitions.size() + " partitions", text);
-          } else {
-            partitions.forEach(
-                (name, change) -> add(RecordedChange.DAMAGE, name, change.withOffsets()));
-          }
-        });
+    damage.forEach((text, partitions) -> {
+      if (partitions.size() > PARTITIONS_NAMED) {
+        add(RecordedChange.DAMAGE, partitions.size() + " partitions", text);
+      } else {
+        partitions.forEach(
+            (name, change) -> add(RecordedChange.DAMAGE, name, change.withOffsets()));
+      }
+    });
   }
 
   private void compare(ClusterImage before, ClusterImage image) {
@@ -289,13 +288,12 @@ public final class ImageChanges {
     names.addAll(after.keySet());
     return names.stream()
         .filter(name -> !Objects.equals(before.get(name), after.get(name)))
-        .map(
-            name ->
-                "%s: %s → %s"
-                    .formatted(
-                        name,
-                        shown(before.get(name), secret.test(name)),
-                        shown(after.get(name), secret.test(name))))
+        .map(name ->
+            "%s: %s → %s"
+                .formatted(
+                    name,
+                    shown(before.get(name), secret.test(name)),
+                    shown(after.get(name), secret.test(name))))
         .toList();
   }
 

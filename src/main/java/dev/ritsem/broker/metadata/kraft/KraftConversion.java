@@ -147,29 +147,27 @@ final class KraftConversion {
   }
 
   private void checkBrokerConfig(Map<String, String> single) {
-    single.forEach(
-        (key, value) -> {
-          Setting<?> setting = rules.brokers().find(key);
-          if (setting == null) {
-            throw WireException.invalidRequest("Ritsem has no such setting");
-          }
-          setting.read(value, "Kafka's metadata");
-        });
+    single.forEach((key, value) -> {
+      Setting<?> setting = rules.brokers().find(key);
+      if (setting == null) {
+        throw WireException.invalidRequest("Ritsem has no such setting");
+      }
+      setting.read(value, "Kafka's metadata");
+    });
   }
 
   /** The configs that this cluster has too; the others are reported. */
   private Map<String, String> accepted(
       String subject, Map<String, String> configs, Consumer<Map<String, String>> check) {
     Map<String, String> known = new TreeMap<>();
-    configs.forEach(
-        (key, value) -> {
-          try {
-            check.accept(Map.of(key, value));
-            known.put(key, value);
-          } catch (WireException | SettingsException e) {
-            differs(subject, "skipping the config %s: %s".formatted(key, e.getMessage()));
-          }
-        });
+    configs.forEach((key, value) -> {
+      try {
+        check.accept(Map.of(key, value));
+        known.put(key, value);
+      } catch (WireException | SettingsException e) {
+        differs(subject, "skipping the config %s: %s".formatted(key, e.getMessage()));
+      }
+    });
     return known;
   }
 
@@ -243,15 +241,14 @@ final class KraftConversion {
     List<PartitionRegistration> partitions = new ArrayList<>();
     topic
         .partitions()
-        .forEach(
-            (number, partition) -> {
-              if (number != partitions.size()) {
-                throw new KraftFormatException(
-                    "%s has partition %s, but the preceding partition is missing"
-                        .formatted(subject, number));
-              }
-              partitions.add(partition(subject, partition));
-            });
+        .forEach((number, partition) -> {
+          if (number != partitions.size()) {
+            throw new KraftFormatException(
+                "%s has partition %s, but the preceding partition is missing"
+                    .formatted(subject, number));
+          }
+          partitions.add(partition(subject, partition));
+        });
     events.add(new TopicCreated(new TopicImage(topic.name(), topic.id(), partitions, configs)));
   }
 

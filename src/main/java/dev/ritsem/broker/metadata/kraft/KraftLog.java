@@ -137,11 +137,10 @@ final class KraftLog {
   private static boolean isFooter(RecordBatch batch) {
     return RecordIterator.toList(batch).stream()
         .map(LogRecord::key)
-        .anyMatch(
-            key ->
-                key != null
-                    && key.remaining() == 2 * Short.BYTES
-                    && key.getShort(key.position() + Short.BYTES) == SNAPSHOT_FOOTER);
+        .anyMatch(key ->
+            key != null
+                && key.remaining() == 2 * Short.BYTES
+                && key.getShort(key.position() + Short.BYTES) == SNAPSHOT_FOOTER);
   }
 
   private void read(List<Segment> segments) throws IOException {

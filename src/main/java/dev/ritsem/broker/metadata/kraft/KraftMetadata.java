@@ -172,23 +172,22 @@ final class KraftMetadata {
       if (name.isEmpty() || topic.name().equals(name)) {
         topic
             .partitions()
-            .replaceAll(
-                (number, partition) ->
-                    partition.eligibleLeaders().isEmpty() && partition.lastKnownLeaders().isEmpty()
-                        ? partition
-                        : changed(
-                            partition,
-                            new KraftRecord.PartitionChange(
-                                topic.id(),
-                                number,
-                                null,
-                                KraftRecord.NO_LEADER_CHANGE,
-                                null,
-                                null,
-                                null,
-                                null,
-                                List.of(),
-                                List.of())));
+            .replaceAll((number, partition) ->
+                partition.eligibleLeaders().isEmpty() && partition.lastKnownLeaders().isEmpty()
+                    ? partition
+                    : changed(
+                        partition,
+                        new KraftRecord.PartitionChange(
+                            topic.id(),
+                            number,
+                            null,
+                            KraftRecord.NO_LEADER_CHANGE,
+                            null,
+                            null,
+                            null,
+                            null,
+                            List.of(),
+                            List.of())));
       }
     }
   }

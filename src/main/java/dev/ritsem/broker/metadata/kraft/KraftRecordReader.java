@@ -152,14 +152,13 @@ final class KraftRecordReader {
   /** Reads the tagged fields at the end of the record, those that are known by their tag. */
   private Map<Integer, Object> end(Map<Integer, Supplier<?>> known) {
     Map<Integer, Object> fields = new HashMap<>();
-    in.taggedFields(
-        tag -> {
-          Supplier<?> field = known.get(tag);
-          Object content = field == null ? null : field.get();
-          if (content != null) {
-            fields.put(tag, content);
-          }
-        });
+    in.taggedFields(tag -> {
+      Supplier<?> field = known.get(tag);
+      Object content = field == null ? null : field.get();
+      if (content != null) {
+        fields.put(tag, content);
+      }
+    });
     ended = true;
     return fields;
   }
@@ -207,23 +206,21 @@ final class KraftRecordReader {
   }
 
   private void endpointsAndFeatures() {
-    in.array(
-        () -> {
-          in.string();
-          in.string();
-          in.int16();
-          in.int16();
-          in.endOfStructure();
-          return this;
-        });
-    in.array(
-        () -> {
-          in.string();
-          in.int16();
-          in.int16();
-          in.endOfStructure();
-          return this;
-        });
+    in.array(() -> {
+      in.string();
+      in.string();
+      in.int16();
+      in.int16();
+      in.endOfStructure();
+      return this;
+    });
+    in.array(() -> {
+      in.string();
+      in.int16();
+      in.int16();
+      in.endOfStructure();
+      return this;
+    });
   }
 
   private Partition partition() {
@@ -307,12 +304,11 @@ final class KraftRecordReader {
 
   private ClientQuota clientQuota() {
     List<QuotaEntityPart> entity =
-        in.array(
-            () -> {
-              QuotaEntityPart part = new QuotaEntityPart(in.string(), in.nullableString());
-              in.endOfStructure();
-              return part;
-            });
+        in.array(() -> {
+          QuotaEntityPart part = new QuotaEntityPart(in.string(), in.nullableString());
+          in.endOfStructure();
+          return part;
+        });
     return new ClientQuota(
         entity, in.string(), Double.longBitsToDouble(in.int64()), in.int8() != 0);
   }

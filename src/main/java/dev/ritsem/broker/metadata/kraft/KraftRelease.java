@@ -105,22 +105,17 @@ public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
       }
       GroupConfigsImage.of(image)
           .all()
-          .forEach(
-              group ->
-                  configs(
-                      KraftMetadata.GROUP,
-                      group.group(),
-                      "group " + group.group(),
-                      group.configs()));
+          .forEach(group ->
+              configs(
+                  KraftMetadata.GROUP, group.group(), "group " + group.group(), group.configs()));
       ClientMetricsImage.of(image)
           .all()
-          .forEach(
-              one ->
-                  configs(
-                      KraftMetadata.CLIENT_METRICS,
-                      one.name(),
-                      "client metrics " + one.name(),
-                      one.configs()));
+          .forEach(one ->
+              configs(
+                  KraftMetadata.CLIENT_METRICS,
+                  one.name(),
+                  "client metrics " + one.name(),
+                  one.configs()));
       ScramImage.of(image).all().forEach(this::credential);
       AclsImage.of(image).all().forEach(this::acl);
       ClientQuotasImage.of(image).all().forEach(this::quota);
@@ -189,18 +184,17 @@ public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
     }
 
     private void configs(int type, String name, String subject, Map<String, String> configs) {
-      configs.forEach(
-          (key, value) -> {
-            if (!TopicSettings.isKafkas(key)) {
-              findings.add(
-                  new Finding(
-                      false,
-                      subject,
-                      "skipping the config %s, which Kafka does not support".formatted(key)));
-            } else {
-              records.add(new Config(type, name, key, value));
-            }
-          });
+      configs.forEach((key, value) -> {
+        if (!TopicSettings.isKafkas(key)) {
+          findings.add(
+              new Finding(
+                  false,
+                  subject,
+                  "skipping the config %s, which Kafka does not support".formatted(key)));
+        } else {
+          records.add(new Config(type, name, key, value));
+        }
+      });
     }
 
     private void credential(ScramRecord user) {

@@ -175,12 +175,11 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
 
   private byte[] write(Object message) throws IOException {
     RecordFormats.Format format = formats.of(type(manifest(message)));
-    return FramedBytes.of(
-        target -> {
-          try (JsonGenerator to = cbor.createGenerator(target)) {
-            format.write(message, to);
-          }
-        });
+    return FramedBytes.of(target -> {
+      try (JsonGenerator to = cbor.createGenerator(target)) {
+        format.write(message, to);
+      }
+    });
   }
 
   private static ControllerReply<?> withoutValue(ControllerReply<?> reply) {

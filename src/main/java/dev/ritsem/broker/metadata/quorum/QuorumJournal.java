@@ -139,18 +139,15 @@ public final class QuorumJournal extends AsyncWriteJournal {
   private CompletableFuture<TakenOver> takeOver(String persistenceId) {
     return quorum
         .confirm()
-        .thenCompose(
-            confirmed ->
-                quorum
-                    .read(
-                        confirmed.committed(),
-                        core -> core.contents().highestSequenceNr(persistenceId))
-                    .thenApply(highest -> new TakenOver(confirmed.epoch(), highest)))
-        .thenApply(
-            taken -> {
-              epochs.put(persistenceId, taken.epoch());
-              return taken;
-            });
+        .thenCompose(confirmed ->
+            quorum
+                .read(
+                    confirmed.committed(), core -> core.contents().highestSequenceNr(persistenceId))
+                .thenApply(highest -> new TakenOver(confirmed.epoch(), highest)))
+        .thenApply(taken -> {
+          epochs.put(persistenceId, taken.epoch());
+          return taken;
+        });
   }
 
   /**
@@ -163,14 +160,13 @@ public final class QuorumJournal extends AsyncWriteJournal {
       return quorum.append(epoch, command);
     }
     return takeOver(id)
-        .thenCompose(
-            taken -> {
-              if (sequenceNr <= taken.highest()) {
-                throw new IllegalStateException(
-                    "event %s of %s already exists".formatted(sequenceNr, id));
-              }
-              return quorum.append(taken.epoch(), command);
-            });
+        .thenCompose(taken -> {
+          if (sequenceNr <= taken.highest()) {
+            throw new IllegalStateException(
+                "event %s of %s already exists".formatted(sequenceNr, id));
+          }
+          return quorum.append(taken.epoch(), command);
+        });
   }
 
   /** The parameters of a replay that all its pages share. */
@@ -191,11 +187,10 @@ public final class QuorumJournal extends AsyncWriteJournal {
                     REPLAY_BYTES_MAX))
         .thenComposeAsync(
             page -> {
-              page.forEach(
-                  event ->
-                      replay
-                          .replayed()
-                          .accept(serialization.deserialize(event.sequenceNr(), event.bytes())));
+              page.forEach(event ->
+                  replay
+                      .replayed()
+                      .accept(serialization.deserialize(event.sequenceNr(), event.bytes())));
               if (page.isEmpty() || page.size() == countLeft) {
                 return CompletableFuture.completedFuture(null);
               }

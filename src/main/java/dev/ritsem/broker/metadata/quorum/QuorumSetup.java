@@ -54,10 +54,9 @@ public final class QuorumSetup extends Setup {
         .settings()
         .setup()
         .get(QuorumSetup.class)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "an actor system with the quorum journal needs a QuorumSetup"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "an actor system with the quorum journal needs a QuorumSetup"));
   }
 
   BrokerId self() {

@@ -61,11 +61,10 @@ public final class QuorumSnapshots extends SnapshotStore {
     return FutureConverters.asScala(
         quorum
             .confirm()
-            .thenCompose(
-                confirmed ->
-                    quorum.read(
-                        confirmed.committed(),
-                        core -> keys(core, persistenceId, matching(persistenceId, criteria))))
+            .thenCompose(confirmed ->
+                quorum.read(
+                    confirmed.committed(),
+                    core -> keys(core, persistenceId, matching(persistenceId, criteria))))
             .thenComposeAsync(keys -> loadFirst(persistenceId, keys), executor));
   }
 
@@ -108,18 +107,15 @@ public final class QuorumSnapshots extends SnapshotStore {
   private CompletableFuture<Void> delete(String persistenceId, Predicate<SnapshotKey> which) {
     return quorum
         .confirm()
-        .thenCompose(
-            confirmed ->
-                quorum
-                    .read(confirmed.committed(), core -> keys(core, persistenceId, which))
-                    .thenCompose(
-                        keys ->
-                            keys.isEmpty()
-                                ? CompletableFuture.completedFuture(null)
-                                : quorum
-                                    .append(
-                                        confirmed.epoch(), new DeleteSnapshots(persistenceId, keys))
-                                    .thenAccept(index -> {})));
+        .thenCompose(confirmed ->
+            quorum
+                .read(confirmed.committed(), core -> keys(core, persistenceId, which))
+                .thenCompose(keys ->
+                    keys.isEmpty()
+                        ? CompletableFuture.completedFuture(null)
+                        : quorum
+                            .append(confirmed.epoch(), new DeleteSnapshots(persistenceId, keys))
+                            .thenAccept(index -> {})));
   }
 
   /** Loads the newest readable snapshot. Fails if snapshots exist but none is readable. */

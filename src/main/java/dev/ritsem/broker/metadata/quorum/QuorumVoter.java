@@ -202,12 +202,11 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
 
   private Behavior<VoterCommand> onCheckExpiry() {
     long now = nowMs.getAsLong();
-    waiting.removeIf(
-        read ->
-            now >= read.untilMs()
-                && read.done()
-                    .completeExceptionally(
-                        new IOException("committed entries did not arrive in time")));
+    waiting.removeIf(read ->
+        now >= read.untilMs()
+            && read.done()
+                .completeExceptionally(
+                    new IOException("committed entries did not arrive in time")));
     if (waiting.isEmpty()) {
       timers.cancel(CheckExpiry.INSTANCE);
     }

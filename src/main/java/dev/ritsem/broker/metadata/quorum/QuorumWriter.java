@@ -178,19 +178,18 @@ final class QuorumWriter extends AbstractBehavior<WriterCommand> {
         voterSet.ids(),
         writerEpoch.voters().stream()
             .filter(voter -> voter.incarnation() != null || voterSet.has(voter.id()))
-            .map(
-                voter ->
-                    new VoterStatus(
-                        voter.id(),
-                        voter.incarnation() == null
-                            ? voterSet.incarnationOf(voter.id())
-                            : voter.incarnation(),
-                        voter.incarnation() == null || writerEpoch.counts(voter),
-                        voter.matched < 0 ? -1 : voter.matched + 1,
-                        wallMs(voter.lastResponseMs),
-                        voter.matched >= writerEpoch.lastIndex()
-                            ? clock.nowMs()
-                            : wallMs(voter.caughtUpMs)))
+            .map(voter ->
+                new VoterStatus(
+                    voter.id(),
+                    voter.incarnation() == null
+                        ? voterSet.incarnationOf(voter.id())
+                        : voter.incarnation(),
+                    voter.incarnation() == null || writerEpoch.counts(voter),
+                    voter.matched < 0 ? -1 : voter.matched + 1,
+                    wallMs(voter.lastResponseMs),
+                    voter.matched >= writerEpoch.lastIndex()
+                        ? clock.nowMs()
+                        : wallMs(voter.caughtUpMs)))
             .toList());
   }
 

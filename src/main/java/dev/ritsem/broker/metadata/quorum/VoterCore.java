@@ -290,10 +290,9 @@ final class VoterCore {
               + " will count toward the majority once it has caught up",
           log.end());
     }
-    known.retain(
-        voter ->
-            !voter.node().equals(self.node())
-                && (log.voterSet().hasNotReplaced(voter) || contents.voterSet().counts(voter)));
+    known.retain(voter ->
+        !voter.node().equals(self.node())
+            && (log.voterSet().hasNotReplaced(voter) || contents.voterSet().counts(voter)));
     // The state file has limited room, and the members matter most.
     log.othersAre(
         known.toList().stream()

@@ -270,10 +270,9 @@ final class WriterCore {
   }
 
   void tick(long nowMs) {
-    readers.removeIf(
-        reader ->
-            nowMs >= reader.untilMs()
-                && reader.done().completeExceptionally(new NotWriterException(whyNotElected())));
+    readers.removeIf(reader ->
+        nowMs >= reader.untilMs()
+            && reader.done().completeExceptionally(new NotWriterException(whyNotElected())));
     if (phase instanceof Writing writing) {
       writing.writerEpoch().tick(nowMs);
       if (writing.writerEpoch().isStalled()) {

@@ -64,12 +64,11 @@ public final class QuotaLimits {
   /** The quotas of addresses and host names, without the default. */
   public Map<String, Double> addresses() {
     Map<String, Double> addresses = new HashMap<>();
-    limits.forEach(
-        (entity, limit) -> {
-          if (entity.ip() != null && !entity.ip().equals(DEFAULT)) {
-            addresses.put(entity.ip(), limit);
-          }
-        });
+    limits.forEach((entity, limit) -> {
+      if (entity.ip() != null && !entity.ip().equals(DEFAULT)) {
+        addresses.put(entity.ip(), limit);
+      }
+    });
     return addresses;
   }
 

@@ -74,10 +74,9 @@ public final class DelegationTokenControl implements SubjectControl {
         DelegationTokensImage.of(image).all().stream()
             .filter(one -> one.passwordHash().equals(request.passwordHash()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new WireException(
-                        ErrorCode.DELEGATION_TOKEN_NOT_FOUND, "Delegation Token is not found."));
+            .orElseThrow(() ->
+                new WireException(
+                    ErrorCode.DELEGATION_TOKEN_NOT_FOUND, "Delegation Token is not found."));
     boolean removes = request.expiryMs() < request.nowMs();
     if (!removes && token.isExpired(request.nowMs())) {
       throw new WireException(ErrorCode.DELEGATION_TOKEN_EXPIRED, "Delegation Token is expired.");

@@ -70,9 +70,8 @@ public record ContentDifference(
     int votesMin = Math.max(2, voters.size() / 2 + 1);
     return compared.digests().stream()
         .mapToLong(ComparedDigests.ReplicaDigest::value)
-        .filter(
-            value ->
-                compared.replicasWith(value).stream().filter(voters::contains).count() >= votesMin)
+        .filter(value ->
+            compared.replicasWith(value).stream().filter(voters::contains).count() >= votesMin)
         .findFirst();
   }
 

@@ -109,11 +109,10 @@ final class IsrChanges {
     }
     boolean eligible =
         proposal.isr().stream()
-            .allMatch(
-                member ->
-                    isEligible(image, leader, member)
-                        && (before.isr().contains(member.id()) || before.admitsToIsr(member.id()))
-                        && !before.isReportedOffline(member.id(), BrokersImage.of(image)));
+            .allMatch(member ->
+                isEligible(image, leader, member)
+                    && (before.isr().contains(member.id()) || before.admitsToIsr(member.id()))
+                    && !before.isReportedOffline(member.id(), BrokersImage.of(image)));
     return eligible ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;
   }
 

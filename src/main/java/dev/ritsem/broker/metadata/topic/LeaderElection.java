@@ -127,10 +127,9 @@ final class LeaderElection {
     return TopicsImage.of(image).all().stream()
         .flatMap(topic -> topic.partitions().stream())
         .filter(partition -> partition.isLedBy(broker))
-        .anyMatch(
-            partition ->
-                partition.isr().stream()
-                    .anyMatch(id -> brokers.mayLead(id) && partition.isOnline(id, brokers)));
+        .anyMatch(partition ->
+            partition.isr().stream()
+                .anyMatch(id -> brokers.mayLead(id) && partition.isOnline(id, brokers)));
   }
 
   /** Returns the changes after replicas have reported their logs. */
@@ -245,10 +244,9 @@ final class LeaderElection {
     }
     ledElsewhere
         .entrySet()
-        .removeIf(
-            broker ->
-                100L * broker.getValue()
-                    <= (long) imbalancePercentage * preferring.getOrDefault(broker.getKey(), 0));
+        .removeIf(broker ->
+            100L * broker.getValue()
+                <= (long) imbalancePercentage * preferring.getOrDefault(broker.getKey(), 0));
     return ledElsewhere.keySet();
   }
 

@@ -121,10 +121,8 @@ public record LogReport(
     return other.lostEnd() != null
         && other.requiredEnd > highWatermark
         && epochs.stream()
-            .noneMatch(
-                start ->
-                    start.leaderEpoch() >= other.requiredEpoch
-                        && start.offset() < other.requiredEnd)
+            .noneMatch(start ->
+                start.leaderEpoch() >= other.requiredEpoch && start.offset() < other.requiredEnd)
         && !epochs.isEmpty()
         && epochs.get(0).offset() < other.requiredEnd;
   }

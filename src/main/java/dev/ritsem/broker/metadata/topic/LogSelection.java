@@ -114,11 +114,8 @@ final class LogSelection {
     return !isEndConfirmed
         || lostUpTo(reports) > (isCandidate ? best.endOffset() : best.highWatermark())
         || reports.stream()
-            .anyMatch(
-                other ->
-                    other.isDamaged()
-                        && other.endOffset() > best.endOffset()
-                        && other.continues(best));
+            .anyMatch(other ->
+                other.isDamaged() && other.endOffset() > best.endOffset() && other.continues(best));
   }
 
   /**

@@ -80,9 +80,8 @@ public record PartitionRecovery(
     return lost != null
         || (difference != null && !difference.outvoted())
         || reports.stream()
-            .anyMatch(
-                report ->
-                    !report.lossAccepted() && (report.isDamaged() || report.diverged() != null));
+            .anyMatch(report ->
+                !report.lossAccepted() && (report.isDamaged() || report.diverged() != null));
   }
 
   long storedBytesMax() {

@@ -101,10 +101,8 @@ final class Reassignments {
     }
     NextPartitionRegistration next = reassigned(image, topic, before, target, wanted);
     next.decide()
-        .ifPresent(
-            after ->
-                changes.add(
-                    new PartitionChange(topic.id(), wanted.partition().partition(), after)));
+        .ifPresent(after ->
+            changes.add(new PartitionChange(topic.id(), wanted.partition().partition(), after)));
   }
 
   private NextPartitionRegistration reassigned(
@@ -150,10 +148,9 @@ final class Reassignments {
             .anyMatch(report -> dropped.contains(report.broker()) && report.keepsLastCopy())
         || (!intactRemains
             && dropped.stream()
-                .anyMatch(
-                    id ->
-                        before.isComplete(id)
-                            || (recovery.comparing() && recovery.candidates().contains(id))));
+                .anyMatch(id ->
+                    before.isComplete(id)
+                        || (recovery.comparing() && recovery.candidates().contains(id))));
   }
 
   private static boolean dropsNeededRack(

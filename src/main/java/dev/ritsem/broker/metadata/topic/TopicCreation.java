@@ -177,14 +177,13 @@ final class TopicCreation {
   private Map<String, String> checkConfigs(Map<String, @Nullable String> configs) {
     Map<String, String> given = new TreeMap<>();
     List<String> withoutValue = new ArrayList<>();
-    configs.forEach(
-        (key, value) -> {
-          if (value == null) {
-            withoutValue.add(key);
-          } else {
-            given.put(key, value);
-          }
-        });
+    configs.forEach((key, value) -> {
+      if (value == null) {
+        withoutValue.add(key);
+      } else {
+        given.put(key, value);
+      }
+    });
     if (!withoutValue.isEmpty()) {
       throw new WireException(
           ErrorCode.INVALID_CONFIG,

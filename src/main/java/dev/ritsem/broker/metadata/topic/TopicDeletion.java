@@ -76,13 +76,12 @@ final class TopicDeletion {
       TopicsImage.of(image).all().stream()
           .filter(TopicImage::isTiered)
           .findFirst()
-          .ifPresent(
-              tiered -> {
-                throw new WireException(
-                    ErrorCode.INVALID_REQUEST,
-                    "Deleting %s would lose the tiered records of topic %s; delete the topics with %s=true first."
-                        .formatted(topic.name(), tiered.name(), REMOTE_STORAGE));
-              });
+          .ifPresent(tiered -> {
+            throw new WireException(
+                ErrorCode.INVALID_REQUEST,
+                "Deleting %s would lose the tiered records of topic %s; delete the topics with %s=true first."
+                    .formatted(topic.name(), tiered.name(), REMOTE_STORAGE));
+          });
     }
   }
 

@@ -40,10 +40,9 @@ public final class EventLoopDispatcherConfigurator extends ExecutorServiceConfig
             .settings()
             .setup()
             .get(EventLoopsSetup.class)
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "the actor system was started without an EventLoopsSetup"));
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    "the actor system was started without an EventLoopsSetup"));
     this.loop = loops.loop(config.getInt(LOOP_INDEX));
   }
 

@@ -42,10 +42,8 @@ public final class EventLoopsSetup extends Setup {
         .settings()
         .setup()
         .get(EventLoopsSetup.class)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "the actor system was started without an EventLoopsSetup"));
+        .orElseThrow(() ->
+            new IllegalStateException("the actor system was started without an EventLoopsSetup"));
   }
 
   /** Completes when no actor runs on a loop; none may be started there from then on. */

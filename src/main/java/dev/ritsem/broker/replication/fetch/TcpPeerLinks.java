@@ -72,12 +72,11 @@ public final class TcpPeerLinks implements PeerLinks, AutoCloseable {
   /** The leaders that this broker fails to connect to. Thread-safe. */
   public Set<BrokerId> unreachable() {
     Set<BrokerId> failing = new HashSet<>();
-    byLeader.forEach(
-        (leader, connections) -> {
-          if (connections.links().stream().anyMatch(TcpLeaderLink::isFailing)) {
-            failing.add(leader);
-          }
-        });
+    byLeader.forEach((leader, connections) -> {
+      if (connections.links().stream().anyMatch(TcpLeaderLink::isFailing)) {
+        failing.add(leader);
+      }
+    });
     return failing;
   }
 

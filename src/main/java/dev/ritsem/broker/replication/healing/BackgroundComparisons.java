@@ -91,10 +91,9 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   /** A failure restarts the node, because only this actor knows which comparisons are due. */
   static Behavior<Command> create(
       SelfHealing.Parts parts, ActorRef<ReplicaComparisons.Command> comparisons) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new BackgroundComparisons(context, timers, parts, comparisons)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new BackgroundComparisons(context, timers, parts, comparisons)));
   }
 
   @Override

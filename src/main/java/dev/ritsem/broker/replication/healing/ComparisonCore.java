@@ -232,13 +232,11 @@ final class ComparisonCore {
         offsets,
         restAfter(offsets),
         digests.entrySet().stream()
-            .map(
-                one ->
-                    new ReplicaDigest(
-                        one.getKey(),
-                        one.getValue().value(),
-                        Objects.requireNonNull(offers.get(one.getKey())).copiedFrom()
-                            < unprovenBefore))
+            .map(one ->
+                new ReplicaDigest(
+                    one.getKey(),
+                    one.getValue().value(),
+                    Objects.requireNonNull(offers.get(one.getKey())).copiedFrom() < unprovenBefore))
             .toList());
   }
 

@@ -90,12 +90,11 @@ final class ComparisonSchedule {
    * Partitions that cannot be compared now do not become overdue: they have a problem of their own.
    */
   void excuse(Predicate<TopicIdPartition> cannotRun, long nowMs) {
-    owed.forEach(
-        (id, one) -> {
-          if (one.failures > 0 && cannotRun.test(id)) {
-            one.restart(nowMs);
-          }
-        });
+    owed.forEach((id, one) -> {
+      if (one.failures > 0 && cannotRun.test(id)) {
+        one.restart(nowMs);
+      }
+    });
   }
 
   /** The next turn; null if none is due. */
@@ -163,10 +162,9 @@ final class ComparisonSchedule {
   List<Uncompared> overdue(long nowMs) {
     return owed.keySet().stream()
         .filter(id -> isOverdue(id, nowMs))
-        .map(
-            id ->
-                new Uncompared(
-                    id.topic(), id.partition(), Objects.requireNonNull(owed.get(id)).failure))
+        .map(id ->
+            new Uncompared(
+                id.topic(), id.partition(), Objects.requireNonNull(owed.get(id)).failure))
         .toList();
   }
 

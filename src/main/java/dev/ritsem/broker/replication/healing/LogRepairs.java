@@ -162,15 +162,14 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
         .producersBefore(offset, log.config().producerIdExpirationMs())
         .thenCompose(
             producers -> replica.repair(new LogRepair.FirstSnapshot(log, offset, producers)))
-        .exceptionally(
-            fault -> {
-              logger.warn(
-                  "{}: cannot restore the producer snapshot at offset {} from remote storage ({}); retrying",
-                  replica.id().topicPartition(),
-                  offset,
-                  CompletionCause.of(fault).getMessage());
-              return false;
-            });
+        .exceptionally(fault -> {
+          logger.warn(
+              "{}: cannot restore the producer snapshot at offset {} from remote storage ({}); retrying",
+              replica.id().topicPartition(),
+              offset,
+              CompletionCause.of(fault).getMessage());
+          return false;
+        });
   }
 
   /**
@@ -199,13 +198,12 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
         replica.id(),
         replica
             .repair(new LogRepair.Recopy(log))
-            .thenAccept(
-                started -> {
-                  if (started) {
-                    metrics.foundDamage(1);
-                    metrics.repaired(repair);
-                  }
-                }));
+            .thenAccept(started -> {
+              if (started) {
+                metrics.foundDamage(1);
+                metrics.repaired(repair);
+              }
+            }));
   }
 
   private void await(TopicIdPartition id, CompletionStage<?> work) {

@@ -64,9 +64,8 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
   static Behavior<Command> create(SelfHealing.Parts parts, BrokerComparer comparer) {
     return Supervised.restarting(
         "scrubber",
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(timers -> new LogScrubber(context, timers, parts, comparer))));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers -> new LogScrubber(context, timers, parts, comparer))));
   }
 
   @Override

@@ -138,12 +138,9 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
       CompletableFuture<Result> result) {
     return Supervised.replaceable(
         "comparison",
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new ReplicaComparison(
-                            context, timers, parts, local, replica, core, result))));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers ->
+                new ReplicaComparison(context, timers, parts, local, replica, core, result))));
   }
 
   @Override
@@ -176,11 +173,10 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     // Any other replica may not have truncated the records of a deposed leader yet.
     List<BrokerId> asked =
         expected.stream()
-            .filter(
-                id ->
-                    partition.isr().contains(id)
-                        || joining.contains(id)
-                        || partition.recovery().differs(id))
+            .filter(id ->
+                partition.isr().contains(id)
+                    || joining.contains(id)
+                    || partition.recovery().differs(id))
             .toList();
     return ask(new Round(partition, leader, expected), asked, null);
   }

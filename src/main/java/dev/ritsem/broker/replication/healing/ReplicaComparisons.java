@@ -95,9 +95,8 @@ public final class ReplicaComparisons extends AbstractBehavior<ReplicaComparison
 
   /** A failure restarts the node, because others wait for its results. */
   static Behavior<Command> create(SelfHealing.Parts parts, ReplicaComparer local) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new ReplicaComparisons(context, timers, parts, local)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new ReplicaComparisons(context, timers, parts, local)));
   }
 
   @Override

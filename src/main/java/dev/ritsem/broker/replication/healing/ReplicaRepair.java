@@ -116,11 +116,9 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
       SelfHealing.Parts parts, ReplicaHandle replica, Log log, CompletableFuture<Void> ended) {
     return Supervised.replaceable(
         "repair",
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new ReplicaRepair(context, timers, parts, replica, log, ended).begin())));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(
+                timers -> new ReplicaRepair(context, timers, parts, replica, log, ended).begin())));
   }
 
   @Override
@@ -270,10 +268,9 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
     return report != null
         && report.lossAccepted()
         && report.damaged().stream()
-            .anyMatch(
-                range ->
-                    range.to() >= offsets.to()
-                        && range.from() <= Math.max(offsets.from(), log.logStartOffset()));
+            .anyMatch(range ->
+                range.to() >= offsets.to()
+                    && range.from() <= Math.max(offsets.from(), log.logStartOffset()));
   }
 
   // The whole log.
@@ -342,11 +339,10 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
         .pipeToSelf(
             CompletableFuture.runAsync(
                     () -> unused.forEach(SegmentPatch::abandon), parts.blockingIo())
-                .thenCompose(
-                    removed ->
-                        repair == null
-                            ? CompletableFuture.completedStage(false)
-                            : replica.repair(repair)),
+                .thenCompose(removed ->
+                    repair == null
+                        ? CompletableFuture.completedStage(false)
+                        : replica.repair(repair)),
             (started, fault) -> new Ended(fault == null && started, fault));
     return this;
   }

@@ -106,9 +106,8 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   static Behavior<Command> create(Parts parts) {
     return Supervised.replaceable(
         "verification",
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(timers -> new ReplicaVerification(context, timers, parts))));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers -> new ReplicaVerification(context, timers, parts))));
   }
 
   @Override

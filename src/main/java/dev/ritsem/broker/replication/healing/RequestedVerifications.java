@@ -140,9 +140,8 @@ public final class RequestedVerifications extends AbstractBehavior<RequestedVeri
       Consumer<ReplicaComparisons.Request> comparer) {
     return Supervised.restarting(
         "verifications",
-        Behaviors.setup(
-            context ->
-                new RequestedVerifications(context, registry, image, clock, blockingIo, comparer)));
+        Behaviors.setup(context ->
+            new RequestedVerifications(context, registry, image, clock, blockingIo, comparer)));
   }
 
   @Override
@@ -260,11 +259,10 @@ public final class RequestedVerifications extends AbstractBehavior<RequestedVeri
     }
     return log.remote()
         .verify()
-        .thenApply(
-            found -> {
-              count(check, found.bytes());
-              return new Result(found.damaged(), null);
-            });
+        .thenApply(found -> {
+          count(check, found.bytes());
+          return new Result(found.damaged(), null);
+        });
   }
 
   private Behavior<Command> onRemoteVerified(RemoteVerified verified) {

@@ -106,11 +106,10 @@ public final class LocalReplicas implements Replicas {
     this.directories = directories;
     this.offlineDirectories = parts.offlineDirectories();
     this.subscription =
-        images.subscribe(
-            image -> {
-              supervisor.tell(new ReplicaSupervisor.ImageChanged(images::current));
-              proposals.tell(new IsrProposals.ControllerKnown(image.controllerEpoch()));
-            });
+        images.subscribe(image -> {
+          supervisor.tell(new ReplicaSupervisor.ImageChanged(images::current));
+          proposals.tell(new IsrProposals.ControllerKnown(image.controllerEpoch()));
+        });
   }
 
   /**

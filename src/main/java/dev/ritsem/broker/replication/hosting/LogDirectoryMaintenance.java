@@ -137,9 +137,8 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
 
   /** A failure restarts the node, because it may still be writing a checkpoint. */
   static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new LogDirectoryMaintenance(context, timers, parts)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new LogDirectoryMaintenance(context, timers, parts)));
   }
 
   @Override

@@ -87,11 +87,9 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
 
   /** A failure restarts the node, because only this actor knows what it has reported. */
   static Behavior<Command> create(Controller controller, BrokerId self, LongSupplier brokerEpoch) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new OfflineReplicaReporter(context, timers, controller, self, brokerEpoch)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new OfflineReplicaReporter(context, timers, controller, self, brokerEpoch)));
   }
 
   @Override

@@ -210,11 +210,10 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     Callbacks.logFailure(
         directory
             .setAsideLater(stray)
-            .exceptionally(
-                fault -> {
-                  logger.warn("Cannot set the stray partition {} aside", stray.path(), fault);
-                  return null;
-                }));
+            .exceptionally(fault -> {
+              logger.warn("Cannot set the stray partition {} aside", stray.path(), fault);
+              return null;
+            }));
   }
 
   @Override

@@ -736,12 +736,9 @@ final class ReplicaDirectory implements LogHome {
   void removeSpares(Stream<ReplicaHandle> complete) {
     if (!failed) {
       IndependentOperations removals = new IndependentOperations();
-      complete.forEach(
-          replica ->
-              removals.attempt(
-                  () ->
-                      directory.removeSpares(
-                          replica.id(), replica.status().config().removalLagMs())));
+      complete.forEach(replica ->
+          removals.attempt(() ->
+              directory.removeSpares(replica.id(), replica.status().config().removalLagMs())));
       removals.reportFailure();
     }
   }

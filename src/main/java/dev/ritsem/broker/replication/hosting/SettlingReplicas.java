@@ -175,10 +175,9 @@ final class SettlingReplicas {
 
   void abandon() {
     Stream.concat(early.stream(), waiting.stream().map(Waiting::request))
-        .forEach(
-            request ->
-                request
-                    .done()
-                    .completeExceptionally(new IllegalStateException("the node is stopping")));
+        .forEach(request ->
+            request
+                .done()
+                .completeExceptionally(new IllegalStateException("the node is stopping")));
   }
 }

@@ -51,12 +51,11 @@ final class JournalRecovery {
       nextOffset = Math.max(nextOffset + 1, afterAllNames);
       doubtIdsWithoutCheckpoint();
     }
-    acknowledged.forEach(
-        (key, value) -> {
-          if (!JournalSegment.isSegment(key)) {
-            index.reserve(key, value);
-          }
-        });
+    acknowledged.forEach((key, value) -> {
+      if (!JournalSegment.isSegment(key)) {
+        index.reserve(key, value);
+      }
+    });
   }
 
   private void read(JournalSegment segment) throws IOException {

@@ -40,10 +40,9 @@ public final class LocalJournalSetup extends Setup {
         .settings()
         .setup()
         .get(LocalJournalSetup.class)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "an actor system with the local journal requires a LocalJournalSetup"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "an actor system with the local journal requires a LocalJournalSetup"));
   }
 
   /** The plugins of a system that run. They may be stopped when no actor persists any more. */

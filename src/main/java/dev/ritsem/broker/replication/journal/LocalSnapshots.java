@@ -74,27 +74,25 @@ public final class LocalSnapshots extends SnapshotStore {
 
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-    return runVoid(
-        () ->
-            files
-                .get()
-                .save(
-                    metadata.persistenceId(),
-                    metadata.sequenceNr(),
-                    metadata.timestamp(),
-                    serialization.serializeSnapshot(snapshot)));
+    return runVoid(() ->
+        files
+            .get()
+            .save(
+                metadata.persistenceId(),
+                metadata.sequenceNr(),
+                metadata.timestamp(),
+                serialization.serializeSnapshot(snapshot)));
   }
 
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
-    return runVoid(
-        () ->
-            files
-                .get()
-                .delete(
-                    files.get().list(metadata.persistenceId()).stream()
-                        .filter(file -> file.sequenceNr() == metadata.sequenceNr())
-                        .toList()));
+    return runVoid(() ->
+        files
+            .get()
+            .delete(
+                files.get().list(metadata.persistenceId()).stream()
+                    .filter(file -> file.sequenceNr() == metadata.sequenceNr())
+                    .toList()));
   }
 
   @Override

@@ -115,10 +115,9 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
   /** A failure restarts the node, because leaders wait for its answers. */
   public static Behavior<Command> create(
       Controller controller, BrokerId self, LongSupplier brokerEpoch) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new IsrProposals(context, timers, controller, self, brokerEpoch)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new IsrProposals(context, timers, controller, self, brokerEpoch)));
   }
 
   @Override

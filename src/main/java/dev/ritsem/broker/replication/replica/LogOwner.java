@@ -108,19 +108,17 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
   static Behavior<LogOwnerCommand> create(Parts parts) {
     return Supervised.replaceable(
         "log",
-        Behaviors.setup(
-            context ->
-                Behaviors.withStash(
-                    STASHED_MAX,
-                    stash ->
-                        Behaviors.withTimers(
-                            timers ->
-                                new OpeningBehavior(
-                                    context,
-                                    stash,
-                                    parts,
-                                    new LogOwner(context, stash, timers, parts),
-                                    null)))));
+        Behaviors.setup(context ->
+            Behaviors.withStash(
+                STASHED_MAX,
+                stash ->
+                    Behaviors.withTimers(timers ->
+                        new OpeningBehavior(
+                            context,
+                            stash,
+                            parts,
+                            new LogOwner(context, stash, timers, parts),
+                            null)))));
   }
 
   @Override
@@ -307,13 +305,12 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
       partition
           .home()
           .deletions()
-          .info(
-              () ->
-                  "%s: retention deleted %s; the local log now begins at offset %s"
-                      .formatted(
-                          partition.id().topicPartition(),
-                          deleted == 1 ? "1 segment" : deleted + " segments",
-                          open.published().localLogStartOffset()));
+          .info(() ->
+              "%s: retention deleted %s; the local log now begins at offset %s"
+                  .formatted(
+                      partition.id().topicPartition(),
+                      deleted == 1 ? "1 segment" : deleted + " segments",
+                      open.published().localLogStartOffset()));
     }
   }
 

@@ -76,13 +76,11 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
       Parts parts, CompletionStage<Optional<W>> begun) {
     return Supervised.replaceable(
         "log-worker",
-        Behaviors.setup(
-            context -> {
-              context.pipeToSelf(
-                  begun,
-                  (work, fault) -> new Begun(work == null ? null : work.orElse(null), fault));
-              return Behaviors.withTimers(timers -> new LogWorker(context, timers, parts, begun));
-            }));
+        Behaviors.setup(context -> {
+          context.pipeToSelf(
+              begun, (work, fault) -> new Begun(work == null ? null : work.orElse(null), fault));
+          return Behaviors.withTimers(timers -> new LogWorker(context, timers, parts, begun));
+        }));
   }
 
   @Override

@@ -30,15 +30,14 @@ final class PeerReads {
 
   /** Reads on the threads of the replica's log directory. An idle replica is started first. */
   static PeerReads of(ReplicaHandle partition) {
-    return new PeerReads(
-        () -> {
-          IdleState idle = partition.idle();
-          CompletableFuture<Void> opened =
-              idle == null || idle.log().isUnwritten()
-                  ? CompletableFuture.completedFuture(null)
-                  : idle.whenOpen();
-          return opened.handle((open, failure) -> partition.home().reads(partition.id().topic()));
-        });
+    return new PeerReads(() -> {
+      IdleState idle = partition.idle();
+      CompletableFuture<Void> opened =
+          idle == null || idle.log().isUnwritten()
+              ? CompletableFuture.completedFuture(null)
+              : idle.whenOpen();
+      return opened.handle((open, failure) -> partition.home().reads(partition.id().topic()));
+    });
   }
 
   /**

@@ -33,11 +33,10 @@ public final class UndeliveredRequests {
   private static Behavior<SuppressedDeadLetter> create() {
     return Supervised.resuming(
         "undelivered-appends",
-        Behaviors.receiveMessage(
-            letter -> {
-              answer(letter.message());
-              return Behaviors.same();
-            }));
+        Behaviors.receiveMessage(letter -> {
+          answer(letter.message());
+          return Behaviors.same();
+        }));
   }
 
   private static WireException refusalOf(ReplicaHandle target) {

@@ -135,16 +135,15 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
     calls.runWhenFree(account, ACCOUNT_CALLS_MAX, start);
     return verdicts
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            late -> {
-              // A call that has begun counts until it returns: it may ignore the interrupt.
-              if (!calls.withdraw(account, ACCOUNT_CALLS_MAX, start) && place.leave()) {
-                calls.release(account, 1);
-              }
-              call.cancel(/* mayInterruptIfRunning= */ true);
-              logger.warn("Policy validation timed out after {}: {}", limit, checks);
-              return refused(checks, "The policy did not respond in time.");
-            });
+        .exceptionally(late -> {
+          // A call that has begun counts until it returns: it may ignore the interrupt.
+          if (!calls.withdraw(account, ACCOUNT_CALLS_MAX, start) && place.leave()) {
+            calls.release(account, 1);
+          }
+          call.cancel(/* mayInterruptIfRunning= */ true);
+          logger.warn("Policy validation timed out after {}: {}", limit, checks);
+          return refused(checks, "The policy did not respond in time.");
+        });
   }
 
   private void run(String account, Runnable call) {
@@ -158,10 +157,8 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   private static Map<PolicyCheck, Optional<WireException>> refused(
       List<PolicyCheck> checks, String reason) {
     Map<PolicyCheck, Optional<WireException>> refusals = new HashMap<>();
-    checks.forEach(
-        check ->
-            refusals.put(
-                check, Optional.of(new WireException(ErrorCode.POLICY_VIOLATION, reason))));
+    checks.forEach(check ->
+        refusals.put(check, Optional.of(new WireException(ErrorCode.POLICY_VIOLATION, reason))));
     return refusals;
   }
 

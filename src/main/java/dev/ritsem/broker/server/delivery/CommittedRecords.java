@@ -114,13 +114,12 @@ final class CommittedRecords {
     ListOffsetsPartition first =
         new ListOffsetsPartition().setPartitionIndex(id.partition()).setTimestamp(EARLIEST);
     return askLeader(ApiKeys.LIST_OFFSETS, requests().offsets(List.of(first), TIMEOUT_MS))
-        .thenApply(
-            response -> {
-              ListOffsetsPartitionResponse found =
-                  ((ListOffsetsResponseData) response).topics().get(0).partitions().get(0);
-              check(found.errorCode());
-              return found.offset();
-            });
+        .thenApply(response -> {
+          ListOffsetsPartitionResponse found =
+              ((ListOffsetsResponseData) response).topics().get(0).partitions().get(0);
+          check(found.errorCode());
+          return found.offset();
+        });
   }
 
   /**
@@ -176,24 +175,23 @@ final class CommittedRecords {
     }
     long first = offsets.first();
     return fetch(first, SINGLE_READ_BYTES, mayHold)
-        .thenCompose(
-            read -> {
-              if (read.next() == first) {
-                throw new WireException(
-                    ErrorCode.OFFSET_NOT_AVAILABLE, id + " ends at offset " + first);
-              }
-              for (LogRecord record : read.records()) {
-                if (offsets.contains(record.offset())) {
-                  found.put(record.offset(), record.detached());
-                }
-              }
-              offsets.headSet(read.next()).clear();
-              if (!offsets.isEmpty() && !mayGoOn.getAsBoolean()) {
-                throw new WireException(
-                    ErrorCode.THROTTLING_QUOTA_EXCEEDED, "Reading " + id + " takes too long");
-              }
-              return find(offsets, found, mayHold, mayGoOn);
-            });
+        .thenCompose(read -> {
+          if (read.next() == first) {
+            throw new WireException(
+                ErrorCode.OFFSET_NOT_AVAILABLE, id + " ends at offset " + first);
+          }
+          for (LogRecord record : read.records()) {
+            if (offsets.contains(record.offset())) {
+              found.put(record.offset(), record.detached());
+            }
+          }
+          offsets.headSet(read.next()).clear();
+          if (!offsets.isEmpty() && !mayGoOn.getAsBoolean()) {
+            throw new WireException(
+                ErrorCode.THROTTLING_QUOTA_EXCEEDED, "Reading " + id + " takes too long");
+          }
+          return find(offsets, found, mayHold, mayGoOn);
+        });
   }
 
   private Fetched fetched(FetchedBatches fetched, long offset, LongPredicate mayHold) {

@@ -104,16 +104,15 @@ final class DelayTopic {
                                     .setTopicId(records.topicId())
                                     .setPartitionIndexes(List.of(partition))))));
     return askGroup(ApiKeys.OFFSET_FETCH, request)
-        .thenApply(
-            response -> {
-              OffsetFetchResponseData.OffsetFetchResponseGroup group =
-                  ((OffsetFetchResponseData) response).groups().get(0);
-              check(group.errorCode());
-              OffsetFetchResponsePartitions saved = group.topics().get(0).partitions().get(0);
-              check(saved.errorCode());
-              String text = saved.metadata();
-              return saved.committedOffset() < 0 || text == null ? "" : text;
-            });
+        .thenApply(response -> {
+          OffsetFetchResponseData.OffsetFetchResponseGroup group =
+              ((OffsetFetchResponseData) response).groups().get(0);
+          check(group.errorCode());
+          OffsetFetchResponsePartitions saved = group.topics().get(0).partitions().get(0);
+          check(saved.errorCode());
+          String text = saved.metadata();
+          return saved.committedOffset() < 0 || text == null ? "" : text;
+        });
   }
 
   /**
@@ -137,15 +136,14 @@ final class DelayTopic {
                                     .setCommittedMetadata(text)))));
     PayerTag.add(request, MemoryBudget.DELAY_POSITIONS);
     return askGroup(ApiKeys.OFFSET_COMMIT, request)
-        .thenAccept(
-            response ->
-                check(
-                    ((OffsetCommitResponseData) response)
-                        .topics()
-                        .get(0)
-                        .partitions()
-                        .get(0)
-                        .errorCode()));
+        .thenAccept(response ->
+            check(
+                ((OffsetCommitResponseData) response)
+                    .topics()
+                    .get(0)
+                    .partitions()
+                    .get(0)
+                    .errorCode()));
   }
 
   private CompletionStage<ApiMessage> askGroup(ApiKeys api, ApiMessage request) {

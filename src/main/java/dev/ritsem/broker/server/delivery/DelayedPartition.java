@@ -199,16 +199,14 @@ final class DelayedPartition {
 
     private CompletionStage<Long> run() {
       return work(this)
-          .thenApply(
-              nextMs -> {
-                timeoutRetryMs = RETRY_MS;
-                return nextMs;
-              })
-          .exceptionallyCompose(
-              failure ->
-                  isRefused
-                      ? CompletableFuture.completedFuture(0L)
-                      : CompletableFuture.failedFuture(failure));
+          .thenApply(nextMs -> {
+            timeoutRetryMs = RETRY_MS;
+            return nextMs;
+          })
+          .exceptionallyCompose(failure ->
+              isRefused
+                  ? CompletableFuture.completedFuture(0L)
+                  : CompletableFuture.failedFuture(failure));
     }
   }
 
@@ -260,12 +258,11 @@ final class DelayedPartition {
     return result
         .exceptionallyCompose(
             failure -> result.isCancelled() ? CompletableFuture.completedFuture(ENDED) : result)
-        .whenComplete(
-            (nextMs, failure) -> {
-              if (schedule != null) {
-                memory.rest(schedule);
-              }
-            });
+        .whenComplete((nextMs, failure) -> {
+          if (schedule != null) {
+            memory.rest(schedule);
+          }
+        });
   }
 
   /**
@@ -310,11 +307,10 @@ final class DelayedPartition {
       return source
           .records()
           .firstOffset()
-          .thenApply(
-              start -> {
-                known.readAgain(start);
-                return 0L;
-              });
+          .thenApply(start -> {
+            known.readAgain(start);
+            return 0L;
+          });
     }
     if (known.mayRead() && readsInRow < READS_IN_A_ROW && rowNanos < ROW_NANOS) {
       return source
@@ -384,24 +380,21 @@ final class DelayedPartition {
                 newest.updateAndGet(
                     before -> DeliveryHeaders.stateAfter(batch, source.source(), before)))
         .from(begun.next(), begun.end(), step::hasTime)
-        .thenApply(
-            next -> {
-              search =
-                  new Search(
-                      Objects.requireNonNull(newest.get()), next, begun.end(), begun.start());
-              return 0L;
-            });
+        .thenApply(next -> {
+          search =
+              new Search(Objects.requireNonNull(newest.get()), next, begun.end(), begun.start());
+          return 0L;
+        });
   }
 
   private CompletionStage<Long> resume(LogView targetLog, Search ended) {
     search = null;
     return save(ended.newest(), targetLog.highWatermark())
-        .thenApply(
-            saved -> {
-              // Not before: without a saved state all would come again.
-              schedule = new DeliverySchedule(ended.newest(), ended.start(), WAITING_MAX, LATE_MAX);
-              return 0L;
-            });
+        .thenApply(saved -> {
+          // Not before: without a saved state all would come again.
+          schedule = new DeliverySchedule(ended.newest(), ended.start(), WAITING_MAX, LATE_MAX);
+          return 0L;
+        });
   }
 
   /** Delivers the records that are due. */
@@ -421,12 +414,11 @@ final class DelayedPartition {
     return source
         .records()
         .find(offsets, step::mayHold, () -> step.mayFindMoreOf(due.size()))
-        .thenCompose(
-            records -> {
-              endRow();
-              foundMax = Math.min(RECORDS_MAX, foundMax + 1 + foundMax / GROWTH_PART);
-              return append(known, due, records);
-            });
+        .thenCompose(records -> {
+          endRow();
+          foundMax = Math.min(RECORDS_MAX, foundMax + 1 + foundMax / GROWTH_PART);
+          return append(known, due, records);
+        });
   }
 
   private void endRow() {
@@ -481,11 +473,10 @@ final class DelayedPartition {
     recordsMax = RECORDS_MAX;
     if (batch == null) {
       return save(after, target.view().readableLog(leaderEpoch).highWatermark())
-          .thenApply(
-              saved -> {
-                known.delivered(taken);
-                return 0L;
-              });
+          .thenApply(saved -> {
+            known.delivered(taken);
+            return 0L;
+          });
     }
     CompletableFuture<AppendResult> appended = new CompletableFuture<>();
     target.append(
@@ -549,13 +540,12 @@ final class DelayedPartition {
     known.delivered(taken);
     failing = false;
     return save(after, result.baseOffset() + count)
-        .handle(
-            (saved, failure) -> {
-              if (failure != null) {
-                log.debug("Failed to save the state of {}", source.source(), failure);
-              }
-              return 0L;
-            });
+        .handle((saved, failure) -> {
+          if (failure != null) {
+            log.debug("Failed to save the state of {}", source.source(), failure);
+          }
+          return 0L;
+        });
   }
 
   /** Saves a copy of the state; the target's log below the offset has no newer one. */

@@ -30,15 +30,14 @@ record ForwardedReply(ApiKeys api, short version, String account, Reply envelope
 
   @Override
   public void sendLazily(Supplier<ApiMessage> response) {
-    envelope.sendLazily(
-        () -> {
-          try {
-            return wrap(response.get());
-          } catch (RuntimeException | Error e) {
-            HeapExhaustion.report(e);
-            return cannotBeWritten(e);
-          }
-        });
+    envelope.sendLazily(() -> {
+      try {
+        return wrap(response.get());
+      } catch (RuntimeException | Error e) {
+        HeapExhaustion.report(e);
+        return cannotBeWritten(e);
+      }
+    });
   }
 
   /** The envelope has an error if the response cannot be encoded. */

@@ -78,13 +78,12 @@ public record UserResponses(UserThreads threads, SharedBudget<String> memory) {
     return (broker, api, request, version) ->
         brokers
             .send(broker, api, request, version)
-            .thenApply(
-                response -> {
-                  if (!IN_STEPS.contains(api)) {
-                    kept.keep(COPIES * HeapSize.ofMessage(response), !onlyReads(api));
-                  }
-                  return response;
-                });
+            .thenApply(response -> {
+              if (!IN_STEPS.contains(api)) {
+                kept.keep(COPIES * HeapSize.ofMessage(response), !onlyReads(api));
+              }
+              return response;
+            });
   }
 
   private static boolean onlyReads(ApiKeys api) {
@@ -100,16 +99,15 @@ public record UserResponses(UserThreads threads, SharedBudget<String> memory) {
     SharedBudget<String>.Claim claim =
         memory.claim(account, data == null ? 0 : data.capacity(), () -> waiting.set(null));
     turnsOf(account)
-        .execute(
-            () -> {
-              claim.release();
-              ApiMessage kept = waiting.getAndSet(null);
-              if (kept == null) {
-                result.completeExceptionally(
-                    new DisconnectException("The node had no memory for the response"));
-              } else {
-                result.complete(kept);
-              }
-            });
+        .execute(() -> {
+          claim.release();
+          ApiMessage kept = waiting.getAndSet(null);
+          if (kept == null) {
+            result.completeExceptionally(
+                new DisconnectException("The node had no memory for the response"));
+          } else {
+            result.complete(kept);
+          }
+        });
   }
 }

@@ -130,12 +130,11 @@ public final class ColdReads {
         (nothing, failure) ->
             connection
                 .eventLoop()
-                .execute(
-                    () -> {
-                      connection.forgetOnClose(onClose);
-                      noteLeftOut();
-                      next.run();
-                    }));
+                .execute(() -> {
+                  connection.forgetOnClose(onClose);
+                  noteLeftOut();
+                  next.run();
+                }));
   }
 
   private void noteLeftOut() {

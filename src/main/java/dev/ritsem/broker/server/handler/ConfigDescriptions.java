@@ -79,10 +79,9 @@ public final class ConfigDescriptions {
   /** Every config of a group with these overrides. */
   public List<Described> group(Map<String, String> overrides) {
     return GroupTypes.CONFIGS.stream()
-        .filter(
-            config ->
-                !StreamsGroupSettings.UNLISTED.contains(config)
-                    || overrides.containsKey(config.setting().name()))
+        .filter(config ->
+            !StreamsGroupSettings.UNLISTED.contains(config)
+                || overrides.containsKey(config.setting().name()))
         .map(config -> groupConfig(config, overrides))
         .toList();
   }
@@ -108,15 +107,14 @@ public final class ConfigDescriptions {
     Map<String, String> values = effective.ofAllBrokers();
     return effective.dynamic().all().stream()
         .filter(setting -> values.containsKey(setting.name()))
-        .map(
-            setting ->
-                described(
-                    setting,
-                    List.of(
-                        new Synonym(
-                            setting.name(),
-                            shown(setting.name(), values.get(setting.name())),
-                            WireConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG))))
+        .map(setting ->
+            described(
+                setting,
+                List.of(
+                    new Synonym(
+                        setting.name(),
+                        shown(setting.name(), values.get(setting.name())),
+                        WireConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG))))
         .toList();
   }
 
@@ -145,27 +143,24 @@ public final class ConfigDescriptions {
   public static List<Described> clientMetrics(Map<String, String> configs) {
     return ClientMetricsSubscription.DEFAULTS.keySet().stream()
         .sorted()
-        .map(
-            key ->
-                new Described(
-                    key,
-                    configs.getOrDefault(key, ClientMetricsSubscription.DEFAULTS.get(key)),
-                    configs.containsKey(key)
-                        ? WireConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG
-                        : WireConfigSource.DEFAULT_CONFIG,
-                    false,
-                    false,
-                    key.equals(ClientMetricsSubscription.INTERVAL_MS)
-                        ? ConfigType.INT
-                        : ConfigType.LIST,
-                    "",
-                    configs.containsKey(key)
-                        ? List.of(
-                            new Synonym(
-                                key,
-                                configs.get(key),
-                                WireConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG))
-                        : List.of()))
+        .map(key ->
+            new Described(
+                key,
+                configs.getOrDefault(key, ClientMetricsSubscription.DEFAULTS.get(key)),
+                configs.containsKey(key)
+                    ? WireConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG
+                    : WireConfigSource.DEFAULT_CONFIG,
+                false,
+                false,
+                key.equals(ClientMetricsSubscription.INTERVAL_MS)
+                    ? ConfigType.INT
+                    : ConfigType.LIST,
+                "",
+                configs.containsKey(key)
+                    ? List.of(
+                        new Synonym(
+                            key, configs.get(key), WireConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG))
+                    : List.of()))
         .toList();
   }
 

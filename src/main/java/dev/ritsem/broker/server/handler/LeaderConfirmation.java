@@ -91,19 +91,16 @@ public final class LeaderConfirmation {
   private CompletableFuture<?> ask(
       BrokerId witness, RitsemCalls.LeaderQuestion question, Consumer<EnvelopeResponseData> check) {
     return sent.acquireWhenFree(witness, SENT_MAX, admissions)
-        .thenCompose(
-            free ->
-                brokers.send(
-                    witness, ApiKeys.ENVELOPE, RitsemCalls.CONFIRM_LEADER.request(question)))
+        .thenCompose(free ->
+            brokers.send(witness, ApiKeys.ENVELOPE, RitsemCalls.CONFIRM_LEADER.request(question)))
         .whenComplete((response, failure) -> sent.release(witness, 1))
         .thenAccept(response -> check.accept((EnvelopeResponseData) response))
-        .exceptionally(
-            failure -> {
-              throw new WireException(
-                  ErrorCode.NOT_LEADER_OR_FOLLOWER,
-                  "Broker %s did not confirm that this broker is still the leader: %s"
-                      .formatted(witness, CompletionCause.of(failure).getMessage()));
-            })
+        .exceptionally(failure -> {
+          throw new WireException(
+              ErrorCode.NOT_LEADER_OR_FOLLOWER,
+              "Broker %s did not confirm that this broker is still the leader: %s"
+                  .formatted(witness, CompletionCause.of(failure).getMessage()));
+        })
         .toCompletableFuture();
   }
 

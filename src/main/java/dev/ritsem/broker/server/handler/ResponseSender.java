@@ -25,9 +25,8 @@ public final class ResponseSender {
       Function<Refusal, ApiMessage> refused,
       Reply reply) {
     Callbacks.onComplete(
-        result.handle(
-            (value, failure) ->
-                value == null ? refused.apply(Refusal.of(failure)) : answer.apply(value)),
+        result.handle((value, failure) ->
+            value == null ? refused.apply(Refusal.of(failure)) : answer.apply(value)),
         (response, fault) -> {
           if (response == null) {
             reply.closeConnection("the request failed: " + fault);
@@ -51,10 +50,9 @@ public final class ResponseSender {
         reply,
         result,
         (value, failure) ->
-            reply.sendLazily(
-                () ->
-                    value == null
-                        ? refused.apply(Refusal.of(Objects.requireNonNull(failure)))
-                        : answer.apply(value)));
+            reply.sendLazily(() ->
+                value == null
+                    ? refused.apply(Refusal.of(Objects.requireNonNull(failure)))
+                    : answer.apply(value)));
   }
 }

@@ -65,11 +65,10 @@ public final class TransactionVerification {
     if (answers == null) {
       log.error("Transaction verification failed", fault);
     }
-    guards.forEach(
-        (partition, guard) ->
-            guard.settle(
-                answers == null
-                    ? ErrorCode.NETWORK_EXCEPTION
-                    : answers.getOrDefault(partition, ErrorCode.NETWORK_EXCEPTION)));
+    guards.forEach((partition, guard) ->
+        guard.settle(
+            answers == null
+                ? ErrorCode.NETWORK_EXCEPTION
+                : answers.getOrDefault(partition, ErrorCode.NETWORK_EXCEPTION)));
   }
 }

@@ -60,12 +60,11 @@ final class HeartbeatClient {
   }
 
   void close() {
-    execute(
-        () -> {
-          closed = true;
-          end(connection, "this broker is stopping");
-          end(silent, "this broker is stopping");
-        });
+    execute(() -> {
+      closed = true;
+      end(connection, "this broker is stopping");
+      end(silent, "this broker is stopping");
+    });
   }
 
   private static void end(@Nullable Connection any, String reason) {

@@ -119,11 +119,10 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
     Open added = new Open(broker, response);
     open.add(added);
     added.failIfFenced(images.current());
-    return response.whenComplete(
-        (done, failure) -> {
-          open.remove(added);
-          end(key, taken.peer(), user);
-        });
+    return response.whenComplete((done, failure) -> {
+      open.remove(added);
+      end(key, taken.peer(), user);
+    });
   }
 
   private Taken begin(Key key, BrokerAddress address, String user) {

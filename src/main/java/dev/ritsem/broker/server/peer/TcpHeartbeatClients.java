@@ -76,12 +76,11 @@ public final class TcpHeartbeatClients implements HeartbeatClients, AutoCloseabl
     others.forEach(
         one -> next.computeIfAbsent(one, id -> new HeartbeatClient(parts, id, loops.aside())));
     clients = Map.copyOf(next);
-    before.forEach(
-        (receiver, client) -> {
-          if (!next.containsKey(receiver)) {
-            client.close();
-          }
-        });
+    before.forEach((receiver, client) -> {
+      if (!next.containsKey(receiver)) {
+        client.close();
+      }
+    });
   }
 
   @Override

@@ -64,12 +64,11 @@ public final class ClientQuotas implements MetricsSource {
       return false;
     }
     current = image;
-    byType.forEach(
-        (type, quota) -> {
-          if (plugin == null || !plugin.decides(type)) {
-            quota.limit(new ClientLimits.Stored(QuotaLimits.of(image, type.key().text())));
-          }
-        });
+    byType.forEach((type, quota) -> {
+      if (plugin == null || !plugin.decides(type)) {
+        quota.limit(new ClientLimits.Stored(QuotaLimits.of(image, type.key().text())));
+      }
+    });
     limiting =
         plugin != null || byType.values().stream().anyMatch(quota -> !quota.limits().isEmpty());
     return true;

@@ -57,14 +57,13 @@ public final class ConnectionRates {
     Map<InetAddress, Double> found = new HashMap<>();
     quotas
         .addresses()
-        .forEach(
-            (host, limit) -> {
-              try {
-                found.put(ClientHosts.resolve(host), limit);
-              } catch (UnknownHostException e) {
-                log.warn("Ignoring the connection quota for {}: cannot resolve the host", host);
-              }
-            });
+        .forEach((host, limit) -> {
+          try {
+            found.put(ClientHosts.resolve(host), limit);
+          } catch (UnknownHostException e) {
+            log.warn("Ignoring the connection quota for {}: cannot resolve the host", host);
+          }
+        });
     limits = new Limits(found, quotas.defaultAddress());
   }
 

@@ -97,22 +97,20 @@ public final class QuotaPlugin implements AutoCloseable {
   Map<QuotaType, ClientLimits> update(ClusterImage image) {
     boolean unused = callback.updateClusterMetadata(cluster(image));
     Map<QuotaType, ClientLimits> limits = new EnumMap<>(QuotaType.class);
-    TYPES.forEach(
-        (type, kafkas) -> {
-          Map<QuotaEntity, Double> before = known.getOrDefault(type, Map.of());
-          Map<QuotaEntity, Double> after = stored(image, type);
-          before.keySet().stream()
-              .filter(entity -> !after.containsKey(entity))
-              .forEach(entity -> callback.removeQuota(kafkas, entity(entity)));
-          after.forEach(
-              (entity, value) -> {
-                if (!value.equals(before.get(entity))) {
-                  callback.updateQuota(kafkas, entity(entity), value);
-                }
-              });
-          known.put(type, after);
-          limits.put(type, new Limits(callback, kafkas));
-        });
+    TYPES.forEach((type, kafkas) -> {
+      Map<QuotaEntity, Double> before = known.getOrDefault(type, Map.of());
+      Map<QuotaEntity, Double> after = stored(image, type);
+      before.keySet().stream()
+          .filter(entity -> !after.containsKey(entity))
+          .forEach(entity -> callback.removeQuota(kafkas, entity(entity)));
+      after.forEach((entity, value) -> {
+        if (!value.equals(before.get(entity))) {
+          callback.updateQuota(kafkas, entity(entity), value);
+        }
+      });
+      known.put(type, after);
+      limits.put(type, new Limits(callback, kafkas));
+    });
     return limits;
   }
 

@@ -99,25 +99,23 @@ final class RateQuota {
     long now = clock.getAsLong();
     usages
         .values()
-        .removeIf(
-            usage -> {
-              boolean idle = now - usage.lastUsedMs() > IDLE_MS_MAX;
-              if (idle) {
-                usage.drop();
-              }
-              return idle;
-            });
-    shown.entrySet().removeIf(one -> hideUnlessUsed(one.getKey(), one.getValue(), metrics));
-    usages.forEach(
-        (name, usage) -> {
-          if (shown.putIfAbsent(name, usage) == null) {
-            List<MetricName> names = names(name);
-            metrics.gauge(names.get(0), () -> usage.throttleTime(clock.getAsLong()));
-            if (names.size() > 1) {
-              metrics.gauge(names.get(1), () -> usage.perSecond(clock.getAsLong()));
-            }
+        .removeIf(usage -> {
+          boolean idle = now - usage.lastUsedMs() > IDLE_MS_MAX;
+          if (idle) {
+            usage.drop();
           }
+          return idle;
         });
+    shown.entrySet().removeIf(one -> hideUnlessUsed(one.getKey(), one.getValue(), metrics));
+    usages.forEach((name, usage) -> {
+      if (shown.putIfAbsent(name, usage) == null) {
+        List<MetricName> names = names(name);
+        metrics.gauge(names.get(0), () -> usage.throttleTime(clock.getAsLong()));
+        if (names.size() > 1) {
+          metrics.gauge(names.get(1), () -> usage.perSecond(clock.getAsLong()));
+        }
+      }
+    });
   }
 
   private boolean hideUnlessUsed(MetricName name, QuotaUsage usage, Metrics metrics) {

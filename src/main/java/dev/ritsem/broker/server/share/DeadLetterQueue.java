@@ -139,11 +139,10 @@ public final class DeadLetterQueue {
     if (!topics.exists(topic)) {
       return topics
           .create(topic)
-          .thenCompose(
-              error ->
-                  error == ErrorCode.NONE
-                      ? CompletableFuture.completedFuture(0)
-                      : drop(key, letters, "topic " + topic + " cannot be created: " + error));
+          .thenCompose(error ->
+              error == ErrorCode.NONE
+                  ? CompletableFuture.completedFuture(0)
+                  : drop(key, letters, "topic " + topic + " cannot be created: " + error));
     }
     Map<Long, Copy> copies =
         target.copiesRecords() ? copies(source, letters, recordBytesMax) : new HashMap<>();
@@ -170,18 +169,17 @@ public final class DeadLetterQueue {
     LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
     return log.remote()
         .fetch(offset, 1, /* readCommitted= */ false)
-        .thenApply(
-            downloaded -> {
-              LogRead read = log.read(offset, 1, true, log.logEndOffset());
-              boolean isMissing = read.isEmpty();
-              read.records().release();
-              if (isMissing) {
-                throw new WireException(
-                    ErrorCode.KAFKA_STORAGE_ERROR,
-                    "Remote storage did not return offset %s of %s".formatted(offset, source.id()));
-              }
-              return 0;
-            });
+        .thenApply(downloaded -> {
+          LogRead read = log.read(offset, 1, true, log.logEndOffset());
+          boolean isMissing = read.isEmpty();
+          read.records().release();
+          if (isMissing) {
+            throw new WireException(
+                ErrorCode.KAFKA_STORAGE_ERROR,
+                "Remote storage did not return offset %s of %s".formatted(offset, source.id()));
+          }
+          return 0;
+        });
   }
 
   private CompletionStage<Integer> drop(
@@ -279,27 +277,25 @@ public final class DeadLetterQueue {
       Map<Long, Copy> copies) {
     return topics
         .append(target, source.partition(), batch(key, source, letters, copies), payer)
-        .thenCompose(
-            error -> {
-              boolean isTooLarge =
-                  error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE;
-              if (error == Errors.NONE) {
-                metrics.deadLetters(letters.size());
-                return CompletableFuture.completedFuture(letters.size());
-              }
-              if (isTooLarge && letters.size() > 1) {
-                return send(
-                    key, payer, source, target, letters.subList(0, letters.size() / 2), copies);
-              }
-              long first = letters.get(0).offset();
-              if (isTooLarge && copies.getOrDefault(first, Copy.NONE).hasContent()) {
-                return send(key, payer, source, target, letters, Map.of(first, Copy.TOO_LARGE));
-              }
-              if (error.exception() instanceof RetriableException) {
-                throw error.exception();
-              }
-              return drop(key, letters, "topic " + target + " rejected them: " + error);
-            });
+        .thenCompose(error -> {
+          boolean isTooLarge =
+              error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE;
+          if (error == Errors.NONE) {
+            metrics.deadLetters(letters.size());
+            return CompletableFuture.completedFuture(letters.size());
+          }
+          if (isTooLarge && letters.size() > 1) {
+            return send(key, payer, source, target, letters.subList(0, letters.size() / 2), copies);
+          }
+          long first = letters.get(0).offset();
+          if (isTooLarge && copies.getOrDefault(first, Copy.NONE).hasContent()) {
+            return send(key, payer, source, target, letters, Map.of(first, Copy.TOO_LARGE));
+          }
+          if (error.exception() instanceof RetriableException) {
+            throw error.exception();
+          }
+          return drop(key, letters, "topic " + target + " rejected them: " + error);
+        });
   }
 
   private ByteBuffer batch(

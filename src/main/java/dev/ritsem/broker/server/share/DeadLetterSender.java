@@ -111,11 +111,10 @@ final class DeadLetterSender {
     return parts
         .deadLetters()
         .write(key, account, target, partition, letters, bytesMax, turn::resize)
-        .thenApply(
-            count -> {
-              adaptLettersMax(letters.size(), count);
-              return letters.subList(0, count);
-            });
+        .thenApply(count -> {
+          adaptLettersMax(letters.size(), count);
+          return letters.subList(0, count);
+        });
   }
 
   /** Allows twice what has fitted, so that batches grow again after one large record. */

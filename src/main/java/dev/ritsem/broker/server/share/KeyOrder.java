@@ -98,20 +98,19 @@ final class KeyOrder {
   /** Records need no further delivery, and a new leader will know it. */
   void finished(long first, long last) {
     NavigableMap<Long, Waiting> finished = unfinished.subMap(first, true, last, true);
-    finished.forEach(
-        (offset, queue) -> {
-          ready.remove(offset);
-          boolean wasFirst = offset.equals(queue.offsets().peekFirst());
-          queue.offsets().remove(offset);
-          Long next = queue.offsets().peekFirst();
-          if (next == null) {
-            if (queue.keyHash() != null) {
-              byKey.remove(queue.keyHash());
-            }
-          } else if (wasFirst) {
-            ready.add(next);
-          }
-        });
+    finished.forEach((offset, queue) -> {
+      ready.remove(offset);
+      boolean wasFirst = offset.equals(queue.offsets().peekFirst());
+      queue.offsets().remove(offset);
+      Long next = queue.offsets().peekFirst();
+      if (next == null) {
+        if (queue.keyHash() != null) {
+          byKey.remove(queue.keyHash());
+        }
+      } else if (wasFirst) {
+        ready.add(next);
+      }
+    });
     finished.clear();
   }
 }

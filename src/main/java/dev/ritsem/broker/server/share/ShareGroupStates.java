@@ -77,14 +77,11 @@ public final class ShareGroupStates {
   private record Results(Map<SharePartitionKey, ErrorCode> errors) {
     Map<TopicId, Set<Integer>> partitions(boolean succeeded) {
       Map<TopicId, Set<Integer>> partitions = new HashMap<>();
-      errors.forEach(
-          (key, error) -> {
-            if (error == ErrorCode.NONE == succeeded) {
-              partitions
-                  .computeIfAbsent(key.topicId(), first -> new TreeSet<>())
-                  .add(key.partition());
-            }
-          });
+      errors.forEach((key, error) -> {
+        if (error == ErrorCode.NONE == succeeded) {
+          partitions.computeIfAbsent(key.topicId(), first -> new TreeSet<>()).add(key.partition());
+        }
+      });
       return partitions;
     }
   }
@@ -115,14 +112,13 @@ public final class ShareGroupStates {
                     : CompletableFuture.completedFuture(ErrorCode.COORDINATOR_NOT_AVAILABLE))
         .thenCompose(results -> reportFencing(groupId, results, account).thenApply(done -> results))
         .whenComplete((results, failure) -> pending.release(account, isAdmitted ? bytes : 0))
-        .thenCompose(
-            results -> {
-              AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
-              groups.tell(
-                  new ShareStateInitialized(
-                      groupId, results.partitions(true), results.partitions(false), noted));
-              return noted.thenApply(done -> results.errors());
-            });
+        .thenCompose(results -> {
+          AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
+          groups.tell(
+              new ShareStateInitialized(
+                  groupId, results.partitions(true), results.partitions(false), noted));
+          return noted.thenApply(done -> results.errors());
+        });
   }
 
   /**
@@ -134,17 +130,15 @@ public final class ShareGroupStates {
     return results.errors().entrySet().stream()
         .filter(result -> result.getValue() == ErrorCode.FENCED_STATE_EPOCH)
         .findAny()
-        .map(
-            fenced ->
-                persister
-                    .summary(fenced.getKey(), account)
-                    .thenCompose(
-                        stored -> {
-                          AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
-                          groups.tell(new ShareStateFenced(groupId, stored.stateEpoch(), noted));
-                          return noted;
-                        })
-                    .exceptionally(SharePersister::errorOf))
+        .map(fenced ->
+            persister
+                .summary(fenced.getKey(), account)
+                .thenCompose(stored -> {
+                  AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
+                  groups.tell(new ShareStateFenced(groupId, stored.stateEpoch(), noted));
+                  return noted;
+                })
+                .exceptionally(SharePersister::errorOf))
         .orElse(CompletableFuture.completedFuture(ErrorCode.NONE));
   }
 
@@ -165,21 +159,19 @@ public final class ShareGroupStates {
     return runningDeletions
         .acquireWhenFree(account, DELETIONS_AT_A_TIME, executor)
         .thenCompose(acquired -> deleteNow(groupId, topics, account))
-        .whenComplete(
-            (errors, failure) -> {
-              deletions.release(account, 1);
-              runningDeletions.release(account, 1);
-            });
+        .whenComplete((errors, failure) -> {
+          deletions.release(account, 1);
+          runningDeletions.release(account, 1);
+        });
   }
 
   private CompletionStage<Map<TopicId, ErrorCode>> deleteNow(
       String groupId, @Nullable Set<TopicId> topics, String account) {
     AwaitedResponse<Map<TopicId, TopicPartitions>> marked = new AwaitedResponse<>();
     groups.tell(new DeleteShareStates(groupId, topics, marked.paidBy(account)));
-    return marked.thenCompose(
-        partitions ->
-            forEach(keys(groupId, partitions), key -> persister.delete(key, account))
-                .thenCompose(results -> deleted(groupId, partitions.keySet(), results)));
+    return marked.thenCompose(partitions ->
+        forEach(keys(groupId, partitions), key -> persister.delete(key, account))
+            .thenCompose(results -> deleted(groupId, partitions.keySet(), results)));
   }
 
   /**
@@ -193,17 +185,15 @@ public final class ShareGroupStates {
     groups.tell(new ListShareState(groupId, found.paidBy(account)));
     return found
         .thenCompose(state -> delete(groupId, null, account))
-        .thenApply(
-            errors ->
-                errors.values().stream()
-                    .filter(error -> error != ErrorCode.NONE)
-                    .findFirst()
-                    .orElse(ErrorCode.NONE))
-        .exceptionally(
-            fault -> {
-              ErrorCode error = SharePersister.errorOf(fault);
-              return error == ErrorCode.GROUP_ID_NOT_FOUND ? ErrorCode.NONE : error;
-            });
+        .thenApply(errors ->
+            errors.values().stream()
+                .filter(error -> error != ErrorCode.NONE)
+                .findFirst()
+                .orElse(ErrorCode.NONE))
+        .exceptionally(fault -> {
+          ErrorCode error = SharePersister.errorOf(fault);
+          return error == ErrorCode.GROUP_ID_NOT_FOUND ? ErrorCode.NONE : error;
+        });
   }
 
   private CompletionStage<Map<TopicId, ErrorCode>> deleted(
@@ -212,12 +202,11 @@ public final class ShareGroupStates {
     topics.forEach(topic -> errors.put(topic, ErrorCode.NONE));
     results
         .errors()
-        .forEach(
-            (key, error) -> {
-              if (error != ErrorCode.NONE) {
-                errors.put(key.topicId(), error);
-              }
-            });
+        .forEach((key, error) -> {
+          if (error != ErrorCode.NONE) {
+            errors.put(key.topicId(), error);
+          }
+        });
     Set<TopicId> gone = new TreeSet<>(errors.keySet());
     gone.removeIf(topic -> errors.get(topic) != ErrorCode.NONE);
     AwaitedResponse<ErrorCode> noted = new AwaitedResponse<>();
@@ -233,9 +222,8 @@ public final class ShareGroupStates {
   private static List<SharePartitionKey> keys(
       String groupId, Map<TopicId, TopicPartitions> topics) {
     List<SharePartitionKey> keys = new ArrayList<>();
-    topics.forEach(
-        (id, topic) ->
-            topic.partitions().forEach(one -> keys.add(new SharePartitionKey(groupId, id, one))));
+    topics.forEach((id, topic) ->
+        topic.partitions().forEach(one -> keys.add(new SharePartitionKey(groupId, id, one))));
     return keys;
   }
 

@@ -141,11 +141,10 @@ public final class ShareMetrics {
             .meter(bean("ShareSessionCache", "ShareSessionEvictionsPerSec"), one -> evictions)
             .meter(DEAD_LETTERS.tagged("name", "WrittenPerSec"), one -> one.deadLetterRate)
             .meter(DEAD_LETTERS.tagged("name", "LostPerSec"), one -> one.lostLetterRate);
-    TYPES.forEach(
-        (type, name) ->
-            table.meter(
-                bean("ShareGroupMetrics", "RecordAcknowledgementsPerSec").tagged("ackType", name),
-                one -> Objects.requireNonNull(one.rates.get(type))));
+    TYPES.forEach((type, name) ->
+        table.meter(
+            bean("ShareGroupMetrics", "RecordAcknowledgementsPerSec").tagged("ackType", name),
+            one -> Objects.requireNonNull(one.rates.get(type))));
     return table;
   }
 

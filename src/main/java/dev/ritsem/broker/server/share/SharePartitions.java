@@ -129,11 +129,10 @@ public final class SharePartitions {
    * state of its log, for as long as their group has a session.
    */
   public void dropOfRemovedReplicas(Replicas replicas) {
-    all.forEach(
-        (key, one) -> {
-          if (!one.partition().equals(replicas.find(key.topicId(), key.partition()))) {
-            one.replicaRemoved();
-          }
-        });
+    all.forEach((key, one) -> {
+      if (!one.partition().equals(replicas.find(key.topicId(), key.partition()))) {
+        one.replicaRemoved();
+      }
+    });
   }
 }

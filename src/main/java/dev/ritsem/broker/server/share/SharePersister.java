@@ -192,13 +192,12 @@ public final class SharePersister {
               result.startOffset(),
               ShareState.NO_COUNT,
               result.stateBatches().stream()
-                  .map(
-                      batch ->
-                          new StateBatch(
-                              batch.firstOffset(),
-                              batch.lastOffset(),
-                              DeliveryState.of(batch.deliveryState()),
-                              batch.deliveryCount()))
+                  .map(batch ->
+                      new StateBatch(
+                          batch.firstOffset(),
+                          batch.lastOffset(),
+                          DeliveryState.of(batch.deliveryState()),
+                          batch.deliveryCount()))
                   .toList());
         });
   }

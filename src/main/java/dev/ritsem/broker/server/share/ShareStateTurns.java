@@ -81,11 +81,10 @@ final class ShareStateTurns {
       Consumer<Runnable> wanted = call;
       call = null;
       if (wanted != null) {
-        wanted.accept(
-            () -> {
-              limit.cancel();
-              end();
-            });
+        wanted.accept(() -> {
+          limit.cancel();
+          end();
+        });
       }
     }
 

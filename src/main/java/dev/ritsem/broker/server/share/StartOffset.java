@@ -28,12 +28,8 @@ final class StartOffset {
       default ->
           log.offsetForTimestamp(
                   before(nowMs, ShareGroupSettings.durationOf(offsetReset)), 0, blocking, current)
-              .thenApply(
-                  found ->
-                      found
-                          .map(TimestampAndOffset::offset)
-                          .filter(offset -> offset < end)
-                          .orElse(end));
+              .thenApply(found ->
+                  found.map(TimestampAndOffset::offset).filter(offset -> offset < end).orElse(end));
     };
   }
 

@@ -222,11 +222,10 @@ public final class ClientMetricsReceiver {
 
   private static Map<String, List<Sample>> byName(Map<Series, Double> values) {
     Map<String, List<Sample>> samples = new TreeMap<>();
-    values.forEach(
-        (series, value) ->
-            samples
-                .computeIfAbsent(series.name(), name -> new ArrayList<>(1))
-                .add(new Sample(series.kind(), series.labels(), value)));
+    values.forEach((series, value) ->
+        samples
+            .computeIfAbsent(series.name(), name -> new ArrayList<>(1))
+            .add(new Sample(series.kind(), series.labels(), value)));
     return samples;
   }
 
@@ -238,12 +237,11 @@ public final class ClientMetricsReceiver {
       request
           .client()
           .attributes()
-          .forEach(
-              (name, value) -> {
-                if (!name.startsWith("client_source")) {
-                  common.put(name, shortened(value));
-                }
-              });
+          .forEach((name, value) -> {
+            if (!name.startsWith("client_source")) {
+              common.put(name, shortened(value));
+            }
+          });
       addLabels(resource.getResource().getAttributesList(), common);
       for (ScopeMetrics scope : resource.getScopeMetricsList()) {
         scope.getMetricsList().forEach(metric -> add(metric, common, values));
@@ -364,26 +362,24 @@ public final class ClientMetricsReceiver {
       long now = clock.nanoTime();
       pushes
           .values()
-          .removeIf(
-              push -> {
-                boolean expired = now - push.expiryNanos > 0;
-                if (expired) {
-                  push.claim.release();
-                }
-                return expired;
-              });
+          .removeIf(push -> {
+            boolean expired = now - push.expiryNanos > 0;
+            if (expired) {
+              push.claim.release();
+            }
+            return expired;
+          });
       known = List.copyOf(pushes.values());
     }
     PrometheusText text = new PrometheusText(shown);
     for (Push push : known) {
       Uuid instance = push.instance;
-      push.samples.forEach(
-          (name, samples) -> {
-            for (int i = 0; i < samples.size(); i++) {
-              int index = i;
-              text.add(name, samples.get(i).kind(), () -> sample(instance, name, index));
-            }
-          });
+      push.samples.forEach((name, samples) -> {
+        for (int i = 0; i < samples.size(); i++) {
+          int index = i;
+          text.add(name, samples.get(i).kind(), () -> sample(instance, name, index));
+        }
+      });
     }
     return text;
   }

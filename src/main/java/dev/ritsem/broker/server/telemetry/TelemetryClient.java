@@ -18,10 +18,9 @@ public record TelemetryClient(Map<String, String> attributes) {
 
   boolean matches(Map<String, ClientPattern> patterns) {
     return patterns.entrySet().stream()
-        .allMatch(
-            pattern -> {
-              String value = attributes.getOrDefault(pattern.getKey(), "");
-              return value.length() <= MATCHED_CHARACTERS_MAX && pattern.getValue().matches(value);
-            });
+        .allMatch(pattern -> {
+          String value = attributes.getOrDefault(pattern.getKey(), "");
+          return value.length() <= MATCHED_CHARACTERS_MAX && pattern.getValue().matches(value);
+        });
   }
 }

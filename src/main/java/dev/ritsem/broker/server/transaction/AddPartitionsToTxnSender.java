@@ -98,16 +98,13 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
       Map<TopicPartition, ErrorCode> errors = all(partitions, ErrorCode.NETWORK_EXCEPTION);
       result
           .topicResults()
-          .forEach(
-              topic ->
-                  topic
-                      .resultsByPartition()
-                      .forEach(
-                          partition ->
-                              errors.replace(
-                                  new TopicPartition(topic.name(), partition.partitionIndex()),
-                                  retriableIfUnknown(
-                                      ErrorCode.of(partition.partitionErrorCode())))));
+          .forEach(topic ->
+              topic
+                  .resultsByPartition()
+                  .forEach(partition ->
+                      errors.replace(
+                          new TopicPartition(topic.name(), partition.partitionIndex()),
+                          retriableIfUnknown(ErrorCode.of(partition.partitionErrorCode())))));
       answer.complete(errors);
     }
 
@@ -193,11 +190,10 @@ public final class AddPartitionsToTxnSender implements TransactionVerifier {
       }
     }
     return ask(question)
-        .thenApply(
-            more -> {
-              known.putAll(more);
-              return known;
-            });
+        .thenApply(more -> {
+          known.putAll(more);
+          return known;
+        });
   }
 
   private CompletionStage<Map<TopicPartition, ErrorCode>> ask(Question question) {

@@ -231,10 +231,9 @@ final class MetadataProgress {
     Cursor only = phase == Phase.BEHIND ? aloneBehind() : null;
     return phase(phase).values().stream()
         .filter(one -> only == null || one.equals(only) || one.failures > 0)
-        .map(
-            one ->
-                new Position(
-                    one, one.partition, one.next, one.lastEpoch, one.failures, one.notBeforeNanos))
+        .map(one ->
+            new Position(
+                one, one.partition, one.next, one.lastEpoch, one.failures, one.notBeforeNanos))
         .toList();
   }
 

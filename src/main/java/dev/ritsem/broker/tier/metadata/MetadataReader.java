@@ -201,16 +201,15 @@ final class MetadataReader {
 
   private CompletionStage<Void> fetch(Loop loop, TopicImage image, List<Position> due) {
     return send(loop, ApiKeys.FETCH, MetadataRequests.fetch(image, due))
-        .thenApply(
-            response -> {
-              FetchResponseData fetched = (FetchResponseData) response;
-              short error = fetched.errorCode();
-              Map<Integer, FetchedBatches> partitions = FetchedBatches.byPartition(fetched);
-              if (error != 0) {
-                throw new WireException(ErrorCode.of(error), "the fetch request was refused");
-              }
-              return partitions;
-            })
+        .thenApply(response -> {
+          FetchResponseData fetched = (FetchResponseData) response;
+          short error = fetched.errorCode();
+          Map<Integer, FetchedBatches> partitions = FetchedBatches.byPartition(fetched);
+          if (error != 0) {
+            throw new WireException(ErrorCode.of(error), "the fetch request was refused");
+          }
+          return partitions;
+        })
         .thenAcceptAsync(
             partitions -> due.forEach(one -> read(image, one, partitions.get(one.partition()))),
             executor);

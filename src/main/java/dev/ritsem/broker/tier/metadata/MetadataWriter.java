@@ -160,13 +160,12 @@ final class MetadataWriter {
             .add(write);
       }
       unplaced.clear();
-      queues.forEach(
-          (partition, queue) -> {
-            if (!queue.busy && !queue.writes.isEmpty()) {
-              queue.busy = true;
-              ready.add(partition);
-            }
-          });
+      queues.forEach((partition, queue) -> {
+        if (!queue.busy && !queue.writes.isEmpty()) {
+          queue.busy = true;
+          ready.add(partition);
+        }
+      });
     }
     ready.forEach(this::send);
   }
@@ -302,21 +301,19 @@ final class MetadataWriter {
   /** What the partitions of the topic wait for, with their numbers. */
   synchronized Map<String, List<Integer>> problems() {
     Map<String, List<Integer>> problems = new TreeMap<>();
-    queues.forEach(
-        (partition, queue) -> {
-          if (queue.problem != null) {
-            problems.computeIfAbsent(queue.problem, first -> new ArrayList<>()).add(partition);
-          }
-        });
+    queues.forEach((partition, queue) -> {
+      if (queue.problem != null) {
+        problems.computeIfAbsent(queue.problem, first -> new ArrayList<>()).add(partition);
+      }
+    });
     return problems;
   }
 
   /** Ends all writes; they may be in the topic all the same. */
   void close() {
     closed = true;
-    open.forEach(
-        write ->
-            write.done.completeExceptionally(
-                new RetriableRemoteStorageException("This node is stopping")));
+    open.forEach(write ->
+        write.done.completeExceptionally(
+            new RetriableRemoteStorageException("This node is stopping")));
   }
 }

@@ -287,12 +287,11 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
     }
     Set<String> logged = new HashSet<>(problemsLogged);
     logged.retainAll(problems.keySet());
-    problems.forEach(
-        (problem, partitions) -> {
-          if (problemsBefore.contains(problem) && logged.add(problem)) {
-            report(problem, partitions);
-          }
-        });
+    problems.forEach((problem, partitions) -> {
+      if (problemsBefore.contains(problem) && logged.add(problem)) {
+        report(problem, partitions);
+      }
+    });
     problemsBefore = Set.copyOf(problems.keySet());
     problemsLogged = logged;
     if (!progress.isEmpty() || !writer.isIdle()) {

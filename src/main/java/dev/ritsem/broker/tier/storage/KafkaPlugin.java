@@ -69,11 +69,10 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
                               .getDeclaredConstructor()
                               .newInstance())),
               loader);
-      plugin.call(
-          made -> {
-            made.configure(configs);
-            return true;
-          });
+      plugin.call(made -> {
+        made.configure(configs);
+        return true;
+      });
       return plugin;
     } catch (ClassNotFoundException e) {
       throw new SettingsException(
@@ -96,12 +95,11 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
     Map<String, Object> configs = new HashMap<>();
     settings
         .originals()
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith(prefix)) {
-                configs.put(name.substring(prefix.length()), value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.startsWith(prefix)) {
+            configs.put(name.substring(prefix.length()), value);
+          }
+        });
     configs.put("broker.id", self.value());
     return configs;
   }

@@ -67,11 +67,10 @@ final class PluginStorage implements RemoteStorageManager {
 
   @Override
   public void deleteLogSegmentData(RemoteLogSegmentMetadata segment) throws RemoteStorageException {
-    plugin.call(
-        storage -> {
-          storage.deleteLogSegmentData(segment);
-          return true;
-        });
+    plugin.call(storage -> {
+      storage.deleteLogSegmentData(segment);
+      return true;
+    });
   }
 
   /** Waits a limited time. */
@@ -84,11 +83,10 @@ final class PluginStorage implements RemoteStorageManager {
 
   private void closePlugin() {
     try {
-      plugin.call(
-          storage -> {
-            storage.close();
-            return true;
-          });
+      plugin.call(storage -> {
+        storage.close();
+        return true;
+      });
     } catch (RemoteStorageException e) {
       logger.warn("Cannot close a storage backend: {}", e.getMessage(), e);
     }
@@ -126,11 +124,10 @@ final class PluginStorage implements RemoteStorageManager {
 
     @Override
     public void close() throws IOException {
-      call(
-          () -> {
-            stream.close();
-            return true;
-          });
+      call(() -> {
+        stream.close();
+        return true;
+      });
     }
 
     private <R> R call(Callable<R> step) throws IOException {

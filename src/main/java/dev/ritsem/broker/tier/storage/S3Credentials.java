@@ -68,25 +68,19 @@ final class S3Credentials {
     }
     Optional<Keys> given =
         keys(environment, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")
-            .or(
-                () ->
-                    keys(
-                        profile(),
-                        "aws_access_key_id",
-                        "aws_secret_access_key",
-                        "aws_session_token"));
+            .or(() ->
+                keys(profile(), "aws_access_key_id", "aws_secret_access_key", "aws_session_token"));
     return (given.isPresent() ? given : role.keys())
-        .orElseThrow(
-            () ->
-                new SettingsException(
-                    ("No S3 credentials found: set %s and %s, or the environment variables"
-                            + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add them to %s, profile %s,"
-                            + " or attach an IAM role to this machine")
-                        .formatted(
-                            S3Settings.ACCESS_KEY_ID,
-                            S3Settings.SECRET_ACCESS_KEY,
-                            file(),
-                            profileName())));
+        .orElseThrow(() ->
+            new SettingsException(
+                ("No S3 credentials found: set %s and %s, or the environment variables"
+                        + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add them to %s, profile %s,"
+                        + " or attach an IAM role to this machine")
+                    .formatted(
+                        S3Settings.ACCESS_KEY_ID,
+                        S3Settings.SECRET_ACCESS_KEY,
+                        file(),
+                        profileName())));
   }
 
   private static Keys fromSdk() throws IOException {

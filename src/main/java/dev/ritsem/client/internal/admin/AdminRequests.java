@@ -38,24 +38,20 @@ final class AdminRequests {
     if (topic.replicasAssignments() != null) {
       topic
           .replicasAssignments()
-          .forEach(
-              (partition, brokers) ->
-                  creatable
-                      .assignments()
-                      .add(
-                          new CreatableReplicaAssignment()
-                              .setPartitionIndex(partition)
-                              .setBrokerIds(brokers)));
+          .forEach((partition, brokers) ->
+              creatable
+                  .assignments()
+                  .add(
+                      new CreatableReplicaAssignment()
+                          .setPartitionIndex(partition)
+                          .setBrokerIds(brokers)));
     }
     if (topic.configs() != null) {
       ConfigRequests.requireFew(topic.configs().size());
       topic
           .configs()
-          .forEach(
-              (name, value) ->
-                  creatable
-                      .configs()
-                      .add(new CreatableTopicConfig().setName(name).setValue(value)));
+          .forEach((name, value) ->
+              creatable.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
     }
     CreatableTopicCollection topics = new CreatableTopicCollection();
     topics.add(creatable);

@@ -98,10 +98,9 @@ public final class ClusterCredentials {
         user,
         mechanisms.stream()
             .sorted()
-            .map(
-                mechanism ->
-                    new AlterUserScramCredentialsRequestData()
-                        .setUpsertions(List.of(hashed(user, password, mechanism))))
+            .map(mechanism ->
+                new AlterUserScramCredentialsRequestData()
+                    .setUpsertions(List.of(hashed(user, password, mechanism))))
             .toList());
   }
 
@@ -127,21 +126,19 @@ public final class ClusterCredentials {
   /** Returns whether the user had a password. */
   public CompletionStage<Boolean> deleteUser(String user) {
     return users(List.of(user))
-        .thenCompose(
-            found ->
-                alter(
-                        user,
-                        found.getOrDefault(user, Set.of()).stream()
-                            .map(
-                                mechanism ->
-                                    new AlterUserScramCredentialsRequestData()
-                                        .setDeletions(
-                                            List.of(
-                                                new ScramCredentialDeletion()
-                                                    .setName(user)
-                                                    .setMechanism(mechanism.type()))))
-                            .toList())
-                    .thenApply(done -> found.containsKey(user)));
+        .thenCompose(found ->
+            alter(
+                    user,
+                    found.getOrDefault(user, Set.of()).stream()
+                        .map(mechanism ->
+                            new AlterUserScramCredentialsRequestData()
+                                .setDeletions(
+                                    List.of(
+                                        new ScramCredentialDeletion()
+                                            .setName(user)
+                                            .setMechanism(mechanism.type()))))
+                        .toList())
+                .thenApply(done -> found.containsKey(user)));
   }
 
   /** One request after the other, because a request must not name a user twice. */
@@ -150,22 +147,19 @@ public final class ClusterCredentials {
     CompletionStage<Done> done = CompletableFuture.completedFuture(Done.getInstance());
     for (AlterUserScramCredentialsRequestData request : requests) {
       done =
-          done.thenCompose(
-              before ->
-                  connection.atAny(
-                      "Changing user " + user,
-                      ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                      request,
-                      AlterUserScramCredentialsResponseData.class,
-                      response -> {
-                        response
-                            .results()
-                            .forEach(
-                                one ->
-                                    ClusterClient.throwIfFailed(
-                                        one.errorCode(), user, one.errorMessage()));
-                        return Done.getInstance();
-                      }));
+          done.thenCompose(before ->
+              connection.atAny(
+                  "Changing user " + user,
+                  ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                  request,
+                  AlterUserScramCredentialsResponseData.class,
+                  response -> {
+                    response
+                        .results()
+                        .forEach(one ->
+                            ClusterClient.throwIfFailed(one.errorCode(), user, one.errorMessage()));
+                    return Done.getInstance();
+                  }));
     }
     return done;
   }
@@ -177,11 +171,10 @@ public final class ClusterCredentials {
             .setMaxLifetimeMs(lifetime == null ? NO_PERIOD : lifetime.toMillis())
             .setRenewers(
                 renewers.stream()
-                    .map(
-                        one ->
-                            new CreatableRenewers()
-                                .setPrincipalType(one.getPrincipalType())
-                                .setPrincipalName(one.getName()))
+                    .map(one ->
+                        new CreatableRenewers()
+                            .setPrincipalType(one.getPrincipalType())
+                            .setPrincipalName(one.getName()))
                     .toList());
     if (owner != null) {
       request

@@ -70,13 +70,12 @@ public final class ClusterGroups {
   public CompletionStage<List<GroupListing>> list(Set<GroupState> states, Set<GroupType> types) {
     return retries
         .run("Listing groups", () -> cluster.atAll(broker -> listAt(broker, states, types)))
-        .thenApply(
-            found -> {
-              // A group that moves meanwhile may have two coordinators.
-              Map<String, GroupListing> groups = new TreeMap<>();
-              found.values().forEach(own -> own.forEach(one -> groups.put(one.groupId(), one)));
-              return List.copyOf(groups.values());
-            });
+        .thenApply(found -> {
+          // A group that moves meanwhile may have two coordinators.
+          Map<String, GroupListing> groups = new TreeMap<>();
+          found.values().forEach(own -> own.forEach(one -> groups.put(one.groupId(), one)));
+          return List.copyOf(groups.values());
+        });
   }
 
   /** Retries each broker alone. */
@@ -85,23 +84,21 @@ public final class ClusterGroups {
     return retries.run(
         "Listing brokers",
         () ->
-            cluster.atEach(
-                broker ->
-                    retries.run(
-                        "Listing the groups of broker " + broker,
-                        () -> listAt(broker, states, types))));
+            cluster.atEach(broker ->
+                retries.run(
+                    "Listing the groups of broker " + broker,
+                    () -> listAt(broker, states, types))));
   }
 
   private CompletionStage<List<GroupListing>> listAt(
       BrokerId broker, Set<GroupState> states, Set<GroupType> types) {
     return queries
         .groupsAt(broker, states, types)
-        .thenApply(
-            listed ->
-                listed.stream()
-                    .map(ClusterGroups::listing)
-                    .sorted(Comparator.comparing(GroupListing::groupId))
-                    .toList());
+        .thenApply(listed ->
+            listed.stream()
+                .map(ClusterGroups::listing)
+                .sorted(Comparator.comparing(GroupListing::groupId))
+                .toList());
   }
 
   private static GroupListing listing(ListedGroup group) {
@@ -115,14 +112,13 @@ public final class ClusterGroups {
   /** Fails if the group does not exist. */
   public CompletionStage<ConsumerGroupDescription> describe(String groupId) {
     return describe(List.of(groupId))
-        .thenApply(
-            found -> {
-              ConsumerGroupDescription group = found.get(groupId);
-              if (group == null) {
-                throw notFound(groupId);
-              }
-              return group;
-            });
+        .thenApply(found -> {
+          ConsumerGroupDescription group = found.get(groupId);
+          if (group == null) {
+            throw notFound(groupId);
+          }
+          return group;
+        });
   }
 
   /** Returns the groups that exist, by name. */
@@ -136,14 +132,13 @@ public final class ClusterGroups {
                     CoordinatorType.GROUP,
                     groupIds,
                     () -> new DescribeConsumerGroupsHandler(false, LOG))
-                .thenApply(
-                    responses -> {
-                      Map<String, ConsumerGroupDescription> groups =
-                          byName(responses.without(GroupIdNotFoundException.class).all());
-                      // Brokers before Apache Kafka 4.0 return a missing group as a dead one.
-                      groups.values().removeIf(group -> group.groupState() == GroupState.DEAD);
-                      return groups;
-                    }));
+                .thenApply(responses -> {
+                  Map<String, ConsumerGroupDescription> groups =
+                      byName(responses.without(GroupIdNotFoundException.class).all());
+                  // Brokers before Apache Kafka 4.0 return a missing group as a dead one.
+                  groups.values().removeIf(group -> group.groupState() == GroupState.DEAD);
+                  return groups;
+                }));
   }
 
   /** Returns the streams groups that exist, by name. */
@@ -189,14 +184,12 @@ public final class ClusterGroups {
         "Describing group " + groupId,
         () ->
             coordinator(groupId)
-                .thenCompose(
-                    broker ->
-                        consumerMembers(broker, groupId)
-                            .exceptionallyCompose(
-                                failure ->
-                                    mayBeClassic(CompletionCause.of(failure))
-                                        ? classicMembers(broker, groupId)
-                                        : CompletableFuture.failedFuture(failure))));
+                .thenCompose(broker ->
+                    consumerMembers(broker, groupId)
+                        .exceptionallyCompose(failure ->
+                            mayBeClassic(CompletionCause.of(failure))
+                                ? classicMembers(broker, groupId)
+                                : CompletableFuture.failedFuture(failure))));
   }
 
   private CompletionStage<BrokerId> coordinator(String groupId) {
@@ -217,13 +210,11 @@ public final class ClusterGroups {
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
             new ConsumerGroupDescribeRequestData().setGroupIds(List.of(groupId)),
             ConsumerGroupDescribeResponseData.class)
-        .thenApply(
-            response -> {
-              var group = response.groups().get(0);
-              ClusterClient.throwIfFailed(
-                  group.errorCode(), "Group " + groupId, group.errorMessage());
-              return group.members().stream().map(MemberOutline::of).toList();
-            });
+        .thenApply(response -> {
+          var group = response.groups().get(0);
+          ClusterClient.throwIfFailed(group.errorCode(), "Group " + groupId, group.errorMessage());
+          return group.members().stream().map(MemberOutline::of).toList();
+        });
   }
 
   private CompletionStage<List<MemberOutline>> classicMembers(BrokerId broker, String groupId) {
@@ -233,22 +224,20 @@ public final class ClusterGroups {
             ApiKeys.DESCRIBE_GROUPS,
             new DescribeGroupsRequestData().setGroups(List.of(groupId)),
             DescribeGroupsResponseData.class)
-        .thenApply(
-            response -> {
-              var group = response.groups().get(0);
-              ClusterClient.throwIfFailed(
-                  group.errorCode(), "Group " + groupId, group.errorMessage());
-              // Brokers before Apache Kafka 4.0 return a missing group as a dead one.
-              if (GroupState.parse(group.groupState()) == GroupState.DEAD) {
-                throw notFound(groupId);
-              }
-              String type = group.protocolType();
-              if (!type.isEmpty() && !type.equals(ConsumerProtocol.PROTOCOL_TYPE)) {
-                throw new IllegalArgumentException(
-                    "Group %s is not a consumer group (%s).".formatted(groupId, type));
-              }
-              return group.members().stream().map(MemberOutline::of).toList();
-            });
+        .thenApply(response -> {
+          var group = response.groups().get(0);
+          ClusterClient.throwIfFailed(group.errorCode(), "Group " + groupId, group.errorMessage());
+          // Brokers before Apache Kafka 4.0 return a missing group as a dead one.
+          if (GroupState.parse(group.groupState()) == GroupState.DEAD) {
+            throw notFound(groupId);
+          }
+          String type = group.protocolType();
+          if (!type.isEmpty() && !type.equals(ConsumerProtocol.PROTOCOL_TYPE)) {
+            throw new IllegalArgumentException(
+                "Group %s is not a consumer group (%s).".formatted(groupId, type));
+          }
+          return group.members().stream().map(MemberOutline::of).toList();
+        });
   }
 
   private static GroupIdNotFoundException notFound(String groupId) {
@@ -258,26 +247,23 @@ public final class ClusterGroups {
   /** Has a member leave. One that still runs joins again. */
   public CompletionStage<Done> removeMember(String groupId, String memberId) {
     return members(groupId)
-        .thenCompose(
-            members -> {
-              MemberOutline member =
-                  members.stream()
-                      .filter(one -> one.id().equals(memberId))
-                      .findFirst()
-                      .orElseThrow(
-                          () ->
-                              new UnknownMemberIdException(
-                                  "Group %s has no member %s.".formatted(groupId, memberId)));
-              return retries.run(
-                  "Removing a member of group " + groupId,
-                  () ->
-                      coordinator(groupId)
-                          .thenCompose(
-                              broker ->
-                                  member.isClassic()
-                                      ? leaveClassic(broker, groupId, member)
-                                      : leave(broker, groupId, member)));
-            });
+        .thenCompose(members -> {
+          MemberOutline member =
+              members.stream()
+                  .filter(one -> one.id().equals(memberId))
+                  .findFirst()
+                  .orElseThrow(() ->
+                      new UnknownMemberIdException(
+                          "Group %s has no member %s.".formatted(groupId, memberId)));
+          return retries.run(
+              "Removing a member of group " + groupId,
+              () ->
+                  coordinator(groupId)
+                      .thenCompose(broker ->
+                          member.isClassic()
+                              ? leaveClassic(broker, groupId, member)
+                              : leave(broker, groupId, member)));
+        });
   }
 
   private CompletionStage<Done> leaveClassic(
@@ -293,13 +279,12 @@ public final class ClusterGroups {
                         .setReason("removed by an administrator")));
     return cluster
         .at(broker, ApiKeys.LEAVE_GROUP, request, LeaveGroupResponseData.class)
-        .thenApply(
-            left -> {
-              ClusterClient.throwIfFailed(left.errorCode(), "Group " + groupId, null);
-              left.members()
-                  .forEach(one -> ClusterClient.throwIfFailed(one.errorCode(), groupId, null));
-              return Done.getInstance();
-            });
+        .thenApply(left -> {
+          ClusterClient.throwIfFailed(left.errorCode(), "Group " + groupId, null);
+          left.members()
+              .forEach(one -> ClusterClient.throwIfFailed(one.errorCode(), groupId, null));
+          return Done.getInstance();
+        });
   }
 
   private CompletionStage<Done> leave(BrokerId broker, String groupId, MemberOutline member) {
@@ -315,12 +300,10 @@ public final class ClusterGroups {
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
             request,
             ConsumerGroupHeartbeatResponseData.class)
-        .thenApply(
-            left -> {
-              ClusterClient.throwIfFailed(
-                  left.errorCode(), "Group " + groupId, left.errorMessage());
-              return Done.getInstance();
-            });
+        .thenApply(left -> {
+          ClusterClient.throwIfFailed(left.errorCode(), "Group " + groupId, left.errorMessage());
+          return Done.getInstance();
+        });
   }
 
   /** The offsets of each group. Those in topics that were deleted are left out. */
@@ -345,26 +328,23 @@ public final class ClusterGroups {
         ? CompletableFuture.completedFuture(groups)
         : cluster
             .metadata(topics)
-            .thenApply(
-                metadata -> {
-                  metadata.topics().stream()
-                      .filter(
-                          topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                      .forEach(topic -> topics.remove(topic.name()));
-                  groups.replaceAll((group, offsets) -> in(topics, offsets));
-                  return groups;
-                });
+            .thenApply(metadata -> {
+              metadata.topics().stream()
+                  .filter(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                  .forEach(topic -> topics.remove(topic.name()));
+              groups.replaceAll((group, offsets) -> in(topics, offsets));
+              return groups;
+            });
   }
 
   private static Map<TopicPartition, OffsetAndMetadata> in(
       Set<String> topics, Map<TopicPartition, OffsetAndMetadata> offsets) {
     Map<TopicPartition, OffsetAndMetadata> known = new HashMap<>();
-    offsets.forEach(
-        (partition, offset) -> {
-          if (offset != null && topics.contains(partition.topic())) {
-            known.put(partition, offset);
-          }
-        });
+    offsets.forEach((partition, offset) -> {
+      if (offset != null && topics.contains(partition.topic())) {
+        known.put(partition, offset);
+      }
+    });
     return known;
   }
 
@@ -391,12 +371,11 @@ public final class ClusterGroups {
   /** A retriable error is thrown unchanged, so that the whole call is retried. */
   private static Done doneOrThrow(Map<TopicPartition, Errors> errors) {
     Map<TopicPartition, ApiException> failures = new HashMap<>();
-    errors.forEach(
-        (partition, error) -> {
-          if (error != Errors.NONE) {
-            failures.put(partition, error.exception());
-          }
-        });
+    errors.forEach((partition, error) -> {
+      if (error != Errors.NONE) {
+        failures.put(partition, error.exception());
+      }
+    });
     for (ApiException failure : failures.values()) {
       if (Retries.isRetriable(failure)) {
         throw failure;

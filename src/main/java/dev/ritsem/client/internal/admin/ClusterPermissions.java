@@ -141,9 +141,8 @@ public final class ClusterPermissions {
         response -> {
           response
               .entries()
-              .forEach(
-                  one ->
-                      ClusterClient.throwIfFailed(one.errorCode(), "quotas", one.errorMessage()));
+              .forEach(one ->
+                  ClusterClient.throwIfFailed(one.errorCode(), "quotas", one.errorMessage()));
           return Done.getInstance();
         });
   }

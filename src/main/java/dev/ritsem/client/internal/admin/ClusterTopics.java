@@ -74,12 +74,11 @@ public final class ClusterTopics {
                     ApiKeys.CREATE_TOPICS,
                     requests.createTopic(topic),
                     CreateTopicsResponseData.class)
-                .thenApply(
-                    response -> {
-                      var result = only(response.topics(), topic.name());
-                      check(result.errorCode(), topic.name(), result.errorMessage());
-                      return new TopicListing(result.name(), result.topicId(), false);
-                    }));
+                .thenApply(response -> {
+                  var result = only(response.topics(), topic.name());
+                  check(result.errorCode(), topic.name(), result.errorMessage());
+                  return new TopicListing(result.name(), result.topicId(), false);
+                }));
   }
 
   public CompletionStage<NewTopic> validate(NewTopic topic) {
@@ -91,14 +90,13 @@ public final class ClusterTopics {
                     ApiKeys.CREATE_TOPICS,
                     requests.createTopic(topic).setValidateOnly(true),
                     CreateTopicsResponseData.class)
-                .thenApply(
-                    response -> {
-                      var result = only(response.topics(), topic.name());
-                      check(result.errorCode(), topic.name(), result.errorMessage());
-                      return new NewTopic(
-                              topic.name(), result.numPartitions(), result.replicationFactor())
-                          .configs(topic.configs());
-                    }));
+                .thenApply(response -> {
+                  var result = only(response.topics(), topic.name());
+                  check(result.errorCode(), topic.name(), result.errorMessage());
+                  return new NewTopic(
+                          topic.name(), result.numPartitions(), result.replicationFactor())
+                      .configs(topic.configs());
+                }));
   }
 
   public CompletionStage<Done> delete(String topic) {
@@ -115,11 +113,10 @@ public final class ClusterTopics {
         () ->
             cluster
                 .atController(ApiKeys.DELETE_TOPICS, request, DeleteTopicsResponseData.class)
-                .thenApply(
-                    response -> {
-                      var result = only(response.responses(), topic);
-                      return check(result.errorCode(), topic, result.errorMessage());
-                    }));
+                .thenApply(response -> {
+                  var result = only(response.responses(), topic);
+                  return check(result.errorCode(), topic, result.errorMessage());
+                }));
   }
 
   public CompletionStage<TopicDescription> describe(String topic) {
@@ -138,12 +135,11 @@ public final class ClusterTopics {
         () ->
             cluster
                 .metadata(topics)
-                .thenApply(
-                    metadata ->
-                        metadata.topics().stream()
-                            .filter(topic -> isKnown(topic.errorCode()))
-                            .map(topic -> TopicDescriptions.describe(metadata, topic.name()))
-                            .toList()));
+                .thenApply(metadata ->
+                    metadata.topics().stream()
+                        .filter(topic -> isKnown(topic.errorCode()))
+                        .map(topic -> TopicDescriptions.describe(metadata, topic.name()))
+                        .toList()));
   }
 
   /** All topics that the user may describe, by name, with one request. */
@@ -153,12 +149,11 @@ public final class ClusterTopics {
         () ->
             queries
                 .topics()
-                .thenApply(
-                    metadata ->
-                        metadata.topics().stream()
-                            .map(topic -> TopicDescriptions.describe(metadata, topic.name()))
-                            .sorted(Comparator.comparing(TopicDescription::name))
-                            .toList()));
+                .thenApply(metadata ->
+                    metadata.topics().stream()
+                        .map(topic -> TopicDescriptions.describe(metadata, topic.name()))
+                        .sorted(Comparator.comparing(TopicDescription::name))
+                        .toList()));
   }
 
   private static boolean isKnown(short error) {
@@ -182,16 +177,14 @@ public final class ClusterTopics {
                             .createPartitions(topic, totalCount, assignments)
                             .setValidateOnly(validateOnly),
                         CreatePartitionsResponseData.class)
-                    .thenApply(
-                        response -> {
-                          var result = only(response.results(), topic);
-                          return check(result.errorCode(), topic, result.errorMessage());
-                        }))
-        .thenCompose(
-            done ->
-                validateOnly
-                    ? CompletableFuture.completedFuture(done)
-                    : awaitPartitions(topic, totalCount));
+                    .thenApply(response -> {
+                      var result = only(response.results(), topic);
+                      return check(result.errorCode(), topic, result.errorMessage());
+                    }))
+        .thenCompose(done ->
+            validateOnly
+                ? CompletableFuture.completedFuture(done)
+                : awaitPartitions(topic, totalCount));
   }
 
   /** The broker that describes topics to this client can be behind the controller. */
@@ -201,17 +194,16 @@ public final class ClusterTopics {
         () ->
             cluster
                 .metadata(List.of(topic))
-                .thenApply(
-                    metadata -> {
-                      MetadataResponseTopic found = metadata.topics().find(topic);
-                      if (found != null
-                          && found.errorCode() == ErrorCode.NONE.code()
-                          && found.partitions().size() < totalCount) {
-                        throw new LeaderNotAvailableException(
-                            "the broker reports " + found.partitions().size());
-                      }
-                      return Done.getInstance();
-                    }));
+                .thenApply(metadata -> {
+                  MetadataResponseTopic found = metadata.topics().find(topic);
+                  if (found != null
+                      && found.errorCode() == ErrorCode.NONE.code()
+                      && found.partitions().size() < totalCount) {
+                    throw new LeaderNotAvailableException(
+                        "the broker reports " + found.partitions().size());
+                  }
+                  return Done.getInstance();
+                }));
   }
 
   public CompletionStage<Config> describeConfig(ConfigResource resource) {
@@ -224,12 +216,11 @@ public final class ClusterTopics {
                     ConfigRequests.describe(resource.type(), List.of(resource.name()), null)
                         .setIncludeDocumentation(true),
                     DescribeConfigsResponseData.class)
-                .thenApply(
-                    response -> {
-                      var result = only(response.results(), resource.name());
-                      check(result.errorCode(), resource.name(), result.errorMessage());
-                      return config(result);
-                    }));
+                .thenApply(response -> {
+                  var result = only(response.results(), resource.name());
+                  check(result.errorCode(), resource.name(), result.errorMessage());
+                  return config(result);
+                }));
   }
 
   /** By name; unknown topics are missing. */
@@ -243,17 +234,16 @@ public final class ClusterTopics {
                     ApiKeys.DESCRIBE_CONFIGS,
                     ConfigRequests.describe(ConfigResource.Type.TOPIC, topics, null),
                     DescribeConfigsResponseData.class)
-                .thenApply(
-                    response -> {
-                      Map<String, Config> configs = new HashMap<>();
-                      for (var result : response.results()) {
-                        if (isKnown(result.errorCode())) {
-                          check(result.errorCode(), result.resourceName(), result.errorMessage());
-                          configs.put(result.resourceName(), config(result));
-                        }
-                      }
-                      return configs;
-                    }));
+                .thenApply(response -> {
+                  Map<String, Config> configs = new HashMap<>();
+                  for (var result : response.results()) {
+                    if (isKnown(result.errorCode())) {
+                      check(result.errorCode(), result.resourceName(), result.errorMessage());
+                      configs.put(result.resourceName(), config(result));
+                    }
+                  }
+                  return configs;
+                }));
   }
 
   public CompletionStage<Done> alterConfig(
@@ -267,11 +257,10 @@ public final class ClusterTopics {
                     ConfigRequests.alter(Map.of(resource, operations))
                         .setValidateOnly(validateOnly),
                     IncrementalAlterConfigsResponseData.class)
-                .thenApply(
-                    response -> {
-                      ConfigRequests.check(response);
-                      return Done.getInstance();
-                    }));
+                .thenApply(response -> {
+                  ConfigRequests.check(response);
+                  return Done.getInstance();
+                }));
   }
 
   /** A broker returns its own configuration, the controller all others. */
@@ -295,25 +284,23 @@ public final class ClusterTopics {
         () ->
             cluster
                 .atLeaders(queries.keySet(), () -> ClusterQueries.offsets(timestamps, timeoutMs))
-                .thenApply(
-                    responses -> {
-                      Map<TopicPartition, OffsetAndTimestamp> offsets = new HashMap<>();
-                      responses
-                          .all()
-                          .forEach(
-                              (partition, found) -> {
-                                if (found.offset() >= 0) {
-                                  // Kafka's class rejects the value -1, which means no timestamp.
-                                  offsets.put(
-                                      partition,
-                                      new OffsetAndTimestamp(
-                                          found.offset(),
-                                          Math.max(0, found.timestamp()),
-                                          found.leaderEpoch()));
-                                }
-                              });
-                      return offsets;
-                    }));
+                .thenApply(responses -> {
+                  Map<TopicPartition, OffsetAndTimestamp> offsets = new HashMap<>();
+                  responses
+                      .all()
+                      .forEach((partition, found) -> {
+                        if (found.offset() >= 0) {
+                          // Kafka's class rejects the value -1, which means no timestamp.
+                          offsets.put(
+                              partition,
+                              new OffsetAndTimestamp(
+                                  found.offset(),
+                                  Math.max(0, found.timestamp()),
+                                  found.leaderEpoch()));
+                        }
+                      });
+                  return offsets;
+                }));
   }
 
   /** The first remaining offset of each partition. */
@@ -328,15 +315,13 @@ public final class ClusterTopics {
             cluster
                 .atLeaders(
                     records.keySet(), () -> new DeleteRecordsHandler(records, LOG, timeoutMs))
-                .thenApply(
-                    responses -> {
-                      Map<TopicPartition, Long> offsets = new HashMap<>();
-                      responses
-                          .all()
-                          .forEach(
-                              (partition, left) -> offsets.put(partition, left.lowWatermark()));
-                      return offsets;
-                    }));
+                .thenApply(responses -> {
+                  Map<TopicPartition, Long> offsets = new HashMap<>();
+                  responses
+                      .all()
+                      .forEach((partition, left) -> offsets.put(partition, left.lowWatermark()));
+                  return offsets;
+                }));
   }
 
   public CompletionStage<ClusterDescription> describeCluster() {
@@ -345,14 +330,13 @@ public final class ClusterTopics {
         () ->
             queries
                 .describe(new DescribeClusterRequestData())
-                .thenApply(
-                    found ->
-                        new ClusterDescription(
-                            found.clusterId(),
-                            found.controllerId(),
-                            found.brokers().stream()
-                                .map(b -> new Node(b.brokerId(), b.host(), b.port(), b.rack()))
-                                .toList())));
+                .thenApply(found ->
+                    new ClusterDescription(
+                        found.clusterId(),
+                        found.controllerId(),
+                        found.brokers().stream()
+                            .map(b -> new Node(b.brokerId(), b.host(), b.port(), b.rack()))
+                            .toList())));
   }
 
   private static Done check(short code, String subject, @Nullable String message) {

@@ -56,11 +56,10 @@ public final class ClusterTransactions {
     return retries.run(
         "Listing brokers",
         () ->
-            cluster.atEach(
-                broker ->
-                    retries.run(
-                        "Listing the transactions of broker " + broker,
-                        () -> listAt(broker, options))));
+            cluster.atEach(broker ->
+                retries.run(
+                    "Listing the transactions of broker " + broker,
+                    () -> listAt(broker, options))));
   }
 
   private CompletionStage<List<TransactionListing>> listAt(
@@ -68,12 +67,11 @@ public final class ClusterTransactions {
     BrokerKey key = new BrokerKey(OptionalInt.of(broker.value()));
     return cluster
         .at(broker, List.of(key), new ListTransactionsHandler(options, LOG))
-        .thenApply(
-            listed ->
-                listed.all().values().stream()
-                    .flatMap(own -> own.stream())
-                    .sorted(Comparator.comparing(TransactionListing::transactionalId))
-                    .toList());
+        .thenApply(listed ->
+            listed.all().values().stream()
+                .flatMap(own -> own.stream())
+                .sorted(Comparator.comparing(TransactionListing::transactionalId))
+                .toList());
   }
 
   public CompletionStage<TransactionDescription> describe(String transactionalId) {
@@ -93,10 +91,9 @@ public final class ClusterTransactions {
         "Describing the producers of " + partition,
         () ->
             replica(partition, brokerId)
-                .thenCompose(
-                    broker ->
-                        cluster.at(
-                            broker, List.of(partition), new DescribeProducersHandler(options, LOG)))
+                .thenCompose(broker ->
+                    cluster.at(
+                        broker, List.of(partition), new DescribeProducersHandler(options, LOG)))
                 .thenApply(ClusterTransactions::sorted));
   }
 
@@ -111,14 +108,13 @@ public final class ClusterTransactions {
   private CompletionStage<BrokerId> replica(TopicPartition partition, OptionalInt brokerId) {
     return cluster
         .metadata(List.of(partition.topic()))
-        .thenApply(
-            metadata -> {
-              BrokerId leader = ClusterClient.leader(metadata, partition);
-              if (brokerId.isPresent() && metadata.brokers().find(brokerId.getAsInt()) == null) {
-                throw new BrokerNotAvailableException("there is no broker " + brokerId.getAsInt());
-              }
-              return brokerId.isPresent() ? new BrokerId(brokerId.getAsInt()) : leader;
-            });
+        .thenApply(metadata -> {
+          BrokerId leader = ClusterClient.leader(metadata, partition);
+          if (brokerId.isPresent() && metadata.brokers().find(brokerId.getAsInt()) == null) {
+            throw new BrokerNotAvailableException("there is no broker " + brokerId.getAsInt());
+          }
+          return brokerId.isPresent() ? new BrokerId(brokerId.getAsInt()) : leader;
+        });
   }
 
   /** A producer that initialises the same id ends what the one before has begun. */

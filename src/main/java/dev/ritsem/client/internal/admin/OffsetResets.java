@@ -43,22 +43,20 @@ public final class OffsetResets {
     return groups
         .offsets(List.of(group))
         .thenApply(byGroup -> withoutMetadata(byGroup.getOrDefault(group, Map.of())))
-        .thenCompose(
-            committed ->
-                bounds.thenCombine(
-                    found, (logs, queried) -> changes(target, committed, logs, queried)));
+        .thenCompose(committed ->
+            bounds.thenCombine(
+                found, (logs, queried) -> changes(target, committed, logs, queried)));
   }
 
   /** The metadata of an offset can have kilobytes, and must not wait for the leaders. */
   private static Map<TopicPartition, Long> withoutMetadata(
       Map<TopicPartition, OffsetAndMetadata> committed) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    committed.forEach(
-        (partition, one) -> {
-          if (one != null) {
-            offsets.put(partition, one.offset());
-          }
-        });
+    committed.forEach((partition, one) -> {
+      if (one != null) {
+        offsets.put(partition, one.offset());
+      }
+    });
     return offsets;
   }
 
@@ -69,18 +67,17 @@ public final class OffsetResets {
       Map<TopicPartition, Long> queried) {
     List<OffsetChange> changes = new ArrayList<>();
     logs.ends()
-        .forEach(
-            (partition, end) -> {
-              Long from = committed.get(partition);
-              Long wanted = wanted(target, partition, from, queried.getOrDefault(partition, end));
-              if (wanted != null) {
-                long to =
-                    target instanceof OffsetTarget.Shift || target instanceof OffsetTarget.Exactly
-                        ? Math.max(logs.starts().getOrDefault(partition, 0L), Math.min(end, wanted))
-                        : wanted;
-                changes.add(new OffsetChange(partition, from, wanted, to));
-              }
-            });
+        .forEach((partition, end) -> {
+          Long from = committed.get(partition);
+          Long wanted = wanted(target, partition, from, queried.getOrDefault(partition, end));
+          if (wanted != null) {
+            long to =
+                target instanceof OffsetTarget.Shift || target instanceof OffsetTarget.Exactly
+                    ? Math.max(logs.starts().getOrDefault(partition, 0L), Math.min(end, wanted))
+                    : wanted;
+            changes.add(new OffsetChange(partition, from, wanted, to));
+          }
+        });
     changes.sort(
         Comparator.comparing((OffsetChange change) -> change.partition().topic())
             .thenComparingInt(change -> change.partition().partition()));
@@ -104,11 +101,10 @@ public final class OffsetResets {
     partitions.forEach(partition -> queries.put(partition, query));
     return topics
         .listOffsets(queries)
-        .thenApply(
-            found -> {
-              Map<TopicPartition, Long> offsets = new HashMap<>();
-              found.forEach((partition, place) -> offsets.put(partition, place.offset()));
-              return offsets;
-            });
+        .thenApply(found -> {
+          Map<TopicPartition, Long> offsets = new HashMap<>();
+          found.forEach((partition, place) -> offsets.put(partition, place.offset()));
+          return offsets;
+        });
   }
 }

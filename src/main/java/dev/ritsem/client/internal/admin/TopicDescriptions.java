@@ -57,12 +57,11 @@ final class TopicDescriptions {
 
   private static List<Node> nodes(MetadataResponseData metadata, List<Integer> ids) {
     return ids.stream()
-        .map(
-            id -> {
-              Node known = node(metadata, id);
-              // A broker that is down is known by its id alone.
-              return known == null ? new Node(id, "", -1) : known;
-            })
+        .map(id -> {
+          Node known = node(metadata, id);
+          // A broker that is down is known by its id alone.
+          return known == null ? new Node(id, "", -1) : known;
+        })
         .toList();
   }
 

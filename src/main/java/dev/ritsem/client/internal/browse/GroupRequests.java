@@ -52,10 +52,8 @@ public final class GroupRequests {
       String group, Collection<TopicPartition> partitions) {
     List<OffsetFetchRequestTopics> topics = new ArrayList<>();
     byTopic(partitions)
-        .forEach(
-            (topic, numbers) ->
-                topics.add(
-                    new OffsetFetchRequestTopics().setName(topic).setPartitionIndexes(numbers)));
+        .forEach((topic, numbers) ->
+            topics.add(new OffsetFetchRequestTopics().setName(topic).setPartitionIndexes(numbers)));
     return send(
             group,
             ApiKeys.OFFSET_FETCH,
@@ -65,34 +63,32 @@ public final class GroupRequests {
                     List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(topics))),
             OFFSETS_VERSION,
             OffsetFetchResponseData.class)
-        .thenApply(
-            response -> {
-              Map<TopicPartition, Long> offsets = new HashMap<>();
-              for (var found : response.groups()) {
-                ClusterClient.throwIfFailed(found.errorCode(), "group " + group, null);
-                for (var topic : found.topics()) {
-                  for (var partition : topic.partitions()) {
-                    ClusterClient.throwIfFailed(
-                        partition.errorCode(), "the offset of " + topic.name(), null);
-                    if (partition.committedOffset() >= 0) {
-                      offsets.put(
-                          new TopicPartition(topic.name(), partition.partitionIndex()),
-                          partition.committedOffset());
-                    }
-                  }
+        .thenApply(response -> {
+          Map<TopicPartition, Long> offsets = new HashMap<>();
+          for (var found : response.groups()) {
+            ClusterClient.throwIfFailed(found.errorCode(), "group " + group, null);
+            for (var topic : found.topics()) {
+              for (var partition : topic.partitions()) {
+                ClusterClient.throwIfFailed(
+                    partition.errorCode(), "the offset of " + topic.name(), null);
+                if (partition.committedOffset() >= 0) {
+                  offsets.put(
+                      new TopicPartition(topic.name(), partition.partitionIndex()),
+                      partition.committedOffset());
                 }
               }
-              return offsets;
-            });
+            }
+          }
+          return offsets;
+        });
   }
 
   private static Map<String, List<Integer>> byTopic(Collection<TopicPartition> partitions) {
     Map<String, List<Integer>> topics = new HashMap<>();
-    partitions.forEach(
-        partition ->
-            topics
-                .computeIfAbsent(partition.topic(), first -> new ArrayList<>())
-                .add(partition.partition()));
+    partitions.forEach(partition ->
+        topics
+            .computeIfAbsent(partition.topic(), first -> new ArrayList<>())
+            .add(partition.partition()));
     return topics;
   }
 
@@ -105,21 +101,19 @@ public final class GroupRequests {
       String group, String memberId, int epoch, Map<TopicPartition, Long> offsets) {
     List<OffsetCommitRequestTopic> topics = new ArrayList<>();
     byTopic(offsets.keySet())
-        .forEach(
-            (topic, numbers) ->
-                topics.add(
-                    new OffsetCommitRequestTopic()
-                        .setName(topic)
-                        .setPartitions(
-                            numbers.stream()
-                                .map(
-                                    number ->
-                                        new OffsetCommitRequestPartition()
-                                            .setPartitionIndex(number)
-                                            .setCommittedOffset(
-                                                offsets.getOrDefault(
-                                                    new TopicPartition(topic, number), 0L)))
-                                .toList())));
+        .forEach((topic, numbers) ->
+            topics.add(
+                new OffsetCommitRequestTopic()
+                    .setName(topic)
+                    .setPartitions(
+                        numbers.stream()
+                            .map(number ->
+                                new OffsetCommitRequestPartition()
+                                    .setPartitionIndex(number)
+                                    .setCommittedOffset(
+                                        offsets.getOrDefault(
+                                            new TopicPartition(topic, number), 0L)))
+                            .toList())));
     return send(
             group,
             ApiKeys.OFFSET_COMMIT,
@@ -130,19 +124,14 @@ public final class GroupRequests {
                 .setTopics(topics),
             OFFSETS_VERSION,
             OffsetCommitResponseData.class)
-        .thenAccept(
-            response ->
-                response
-                    .topics()
-                    .forEach(
-                        topic ->
-                            topic
-                                .partitions()
-                                .forEach(
-                                    partition ->
-                                        ClusterClient.throwIfFailed(
-                                            partition.errorCode(),
-                                            "the offset of " + topic.name(),
-                                            null))));
+        .thenAccept(response ->
+            response
+                .topics()
+                .forEach(topic ->
+                    topic
+                        .partitions()
+                        .forEach(partition ->
+                            ClusterClient.throwIfFailed(
+                                partition.errorCode(), "the offset of " + topic.name(), null))));
   }
 }

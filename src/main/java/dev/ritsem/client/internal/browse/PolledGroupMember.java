@@ -221,9 +221,8 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   private Map<TopicPartition, Long> beginRead() {
     // As in Kafka: without a commit, the next consumer would begin at a later end.
-    resetTo.forEach(
-        (partition, start) ->
-            delivered.put(partition, Math.min(start, positions.getOrDefault(partition, start))));
+    resetTo.forEach((partition, start) ->
+        delivered.put(partition, Math.min(start, positions.getOrDefault(partition, start))));
     resetTo.clear();
     reading.clear();
     reading.addAll(positions.keySet());
@@ -239,30 +238,28 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
    */
   public CompletionStage<Boolean> offer(
       Map<TopicPartition, Long> from, Map<TopicPartition, Long> to) {
-    return ask(
-        core -> {
-          offered.clear();
-          if (!reading.containsAll(to.keySet())
-              || !to.keySet().stream()
-                  .allMatch(one -> Objects.equals(positions.get(one), from.get(one)))) {
-            return false;
-          }
-          offered.putAll(to);
-          return true;
-        });
+    return ask(core -> {
+      offered.clear();
+      if (!reading.containsAll(to.keySet())
+          || !to.keySet().stream()
+              .allMatch(one -> Objects.equals(positions.get(one), from.get(one)))) {
+        return false;
+      }
+      offered.putAll(to);
+      return true;
+    });
   }
 
   /** Moves past the records of the last {@link #offer}, which must be the last operation. */
   public CompletionStage<Void> confirm() {
     return calls()
-        .ask(
-            (core, done) -> {
-              positions.keySet().removeAll(offered.keySet());
-              positions.putAll(offered);
-              delivered.putAll(offered);
-              offered.clear();
-              done.complete(null);
-            });
+        .ask((core, done) -> {
+          positions.keySet().removeAll(offered.keySet());
+          positions.putAll(offered);
+          delivered.putAll(offered);
+          offered.clear();
+          done.complete(null);
+        });
   }
 
   /**
@@ -290,13 +287,12 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
   /** Commits all delivered records. */
   public CompletionStage<Void> commitDelivered() {
     return ask(core -> delivered.isEmpty())
-        .thenCompose(
-            isEmpty ->
-                isEmpty
-                    ? CompletableFuture.completedFuture(null)
-                    : commit(() -> new HashMap<>(delivered), NO_EPOCH)
-                        .thenAccept(
-                            offsets -> calls().tell(core -> offsets.forEach(delivered::remove))));
+        .thenCompose(isEmpty ->
+            isEmpty
+                ? CompletableFuture.completedFuture(null)
+                : commit(() -> new HashMap<>(delivered), NO_EPOCH)
+                    .thenAccept(
+                        offsets -> calls().tell(core -> offsets.forEach(delivered::remove))));
   }
 
   /** Commits any offsets in the name of this consumer. */
@@ -322,23 +318,17 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
             core -> current.apply(core).isPresent(),
             WAIT_MAX,
             core -> current.apply(core).map(member -> new Commit(member, offsets.get())))
-        .thenApply(
-            commit ->
-                commit.orElseThrow(
-                    () ->
-                        new CoordinatorNotAvailableException(
-                            "the consumer has not joined its group yet")))
-        .thenCompose(
-            commit ->
-                send(commit)
-                    .thenApply(done -> commit.offsets())
-                    .exceptionallyCompose(
-                        failure ->
-                            staleEpoch == NO_EPOCH
-                                    && CompletionCause.of(failure)
-                                        instanceof StaleMemberEpochException
-                                ? commit(offsets, commit.member().epoch())
-                                : CompletableFuture.failedStage(failure)));
+        .thenApply(commit ->
+            commit.orElseThrow(() ->
+                new CoordinatorNotAvailableException("the consumer has not joined its group yet")))
+        .thenCompose(commit ->
+            send(commit)
+                .thenApply(done -> commit.offsets())
+                .exceptionallyCompose(failure ->
+                    staleEpoch == NO_EPOCH
+                            && CompletionCause.of(failure) instanceof StaleMemberEpochException
+                        ? commit(offsets, commit.member().epoch())
+                        : CompletableFuture.failedStage(failure)));
   }
 
   private CompletionStage<Void> send(Commit commit) {
@@ -374,11 +364,10 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
 
   private <T> CompletionStage<T> ask(Function<GroupConsumerCore, T> question) {
     return calls()
-        .ask(
-            (core, answer) -> {
-              forgetRecreatedTopics();
-              answer.complete(question.apply(core));
-            });
+        .ask((core, answer) -> {
+          forgetRecreatedTopics();
+          answer.complete(question.apply(core));
+        });
   }
 
   /** Asks as soon as a condition is met, or after a time limit. */
@@ -387,12 +376,11 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
       Duration limit,
       Function<GroupConsumerCore, T> question) {
     return calls()
-        .<Void>ask(
-            (core, met) ->
-                waiters.add(
-                    new Waiter(
-                        condition,
-                        met.completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS))))
+        .<Void>ask((core, met) ->
+            waiters.add(
+                new Waiter(
+                    condition,
+                    met.completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS))))
         .thenCompose(met -> ask(question));
   }
 
@@ -423,10 +411,8 @@ public final class PolledGroupMember extends CoreStage<GroupConsumerCore> {
     core.fetch()
         .positions()
         .forEach((partition, start) -> begin(core, core.assignment(partition), start));
-    waiters.removeIf(
-        waiter ->
-            waiter.met().isDone()
-                || (waiter.condition().test(core) && waiter.met().complete(null)));
+    waiters.removeIf(waiter ->
+        waiter.met().isDone() || (waiter.condition().test(core) && waiter.met().complete(null)));
   }
 
   /** The core knows all partitions of each topic that it has ever read. */

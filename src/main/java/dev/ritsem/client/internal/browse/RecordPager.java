@@ -168,11 +168,10 @@ public final class RecordPager {
         lanes.isEmpty()
             ? start()
             : nextLane()
-                .map(
-                    lane ->
-                        read(lane, memory)
-                            .exceptionallyCompose(
-                                failure -> recover(lane, CompletionCause.of(failure))))
+                .map(lane ->
+                    read(lane, memory)
+                        .exceptionallyCompose(
+                            failure -> recover(lane, CompletionCause.of(failure))))
                 .orElseGet(RecordPager::finished);
     return step.thenApply(unused -> page());
   }
@@ -200,13 +199,12 @@ public final class RecordPager {
         timeMs != null
             ? reader.offsets(state, partitions, timeMs)
             : query.backward() ? ends : starts;
-    return starts.thenCompose(
-        start ->
-            ends.thenAcceptBoth(
-                origins,
-                (end, origin) ->
-                    partitions.forEach(
-                        one -> addLane(one, start.get(one), origin.get(one), end.get(one)))));
+    return starts.thenCompose(start ->
+        ends.thenAcceptBoth(
+            origins,
+            (end, origin) ->
+                partitions.forEach(
+                    one -> addLane(one, start.get(one), origin.get(one), end.get(one)))));
   }
 
   private void addLane(
@@ -240,13 +238,11 @@ public final class RecordPager {
   private CompletionStage<Void> read(Lane lane, PeakMemory memory) {
     long from = query.backward() ? Math.max(lane.start, lane.position - lane.span) : lane.position;
     return fetch(lane, from, IsolationLevel.READ_COMMITTED, memory)
-        .thenCompose(
-            stable ->
-                stable.batches().hasRemaining()
-                        || stable.lastStableOffset() >= stable.highWatermark()
-                    ? scan(lane, from, stable, true, memory)
-                    : fetch(lane, from, IsolationLevel.READ_UNCOMMITTED, memory)
-                        .thenCompose(pending -> scan(lane, from, pending, false, memory)));
+        .thenCompose(stable ->
+            stable.batches().hasRemaining() || stable.lastStableOffset() >= stable.highWatermark()
+                ? scan(lane, from, stable, true, memory)
+                : fetch(lane, from, IsolationLevel.READ_UNCOMMITTED, memory)
+                    .thenCompose(pending -> scan(lane, from, pending, false, memory)));
   }
 
   private CompletionStage<FetchedBatches> fetch(
@@ -345,16 +341,15 @@ public final class RecordPager {
     if (cause instanceof OffsetOutOfRangeException) {
       return reader
           .offsets(state, List.of(lane.partition), ClusterReader.START)
-          .thenCompose(
-              starts -> {
-                long start = starts.getOrDefault(lane.partition, lane.start);
-                if (start <= lane.start) {
-                  return retry(lane, cause);
-                }
-                lane.start = start;
-                lane.position = query.backward() ? lane.position : Math.max(start, lane.position);
-                return finished();
-              });
+          .thenCompose(starts -> {
+            long start = starts.getOrDefault(lane.partition, lane.start);
+            if (start <= lane.start) {
+              return retry(lane, cause);
+            }
+            lane.start = start;
+            lane.position = query.backward() ? lane.position : Math.max(start, lane.position);
+            return finished();
+          });
     }
     return cause instanceof RetriableException || cause instanceof PeakMemory.NoMemoryNow
         ? retry(lane, cause)

@@ -98,31 +98,28 @@ public final class RecordResender {
     CompletionStage<Resent> done = CompletableFuture.completedFuture(new Resent(List.of(), null));
     for (RecordPlace record : records) {
       done =
-          done.thenCompose(
-              before ->
-                  before.failure() != null
-                      ? CompletableFuture.completedFuture(before)
-                      : resend(record, to)
-                          .handle(
-                              (written, failure) ->
-                                  failure == null
-                                      ? before.and(written)
-                                      : new Resent(before.written(), CompletionCause.of(failure))));
+          done.thenCompose(before ->
+              before.failure() != null
+                  ? CompletableFuture.completedFuture(before)
+                  : resend(record, to)
+                      .handle((written, failure) ->
+                          failure == null
+                              ? before.and(written)
+                              : new Resent(before.written(), CompletionCause.of(failure))));
     }
     return done;
   }
 
   private CompletionStage<RecordPlace> resend(RecordPlace place, Target to) {
     return read(place)
-        .thenCompose(
-            record -> {
-              if (to instanceof ToTopic named) {
-                return write(named.topic(), null, contentOf(record));
-              }
-              DeadLetterOrigin origin = expectedOrigin(place, record, (ToOrigin) to);
-              return original(origin, record)
-                  .thenCompose(content -> write(origin.topic(), origin.partition(), content));
-            });
+        .thenCompose(record -> {
+          if (to instanceof ToTopic named) {
+            return write(named.topic(), null, contentOf(record));
+          }
+          DeadLetterOrigin origin = expectedOrigin(place, record, (ToOrigin) to);
+          return original(origin, record)
+              .thenCompose(content -> write(origin.topic(), origin.partition(), content));
+        });
   }
 
   private CompletionStage<RecordPlace> write(
@@ -165,15 +162,14 @@ public final class RecordResender {
     boolean hasCopy = letter.key() != null || letter.value() != null;
     return read(place)
         .thenApply(RecordResender::contentOf)
-        .handle(
-            (content, failure) -> {
-              if (failure == null) {
-                return CompletableFuture.completedFuture(content);
-              }
-              return hasCopy && CompletionCause.of(failure) instanceof OffsetOutOfRangeException
-                  ? CompletableFuture.completedFuture(copy)
-                  : CompletableFuture.<Content>failedFuture(failure);
-            })
+        .handle((content, failure) -> {
+          if (failure == null) {
+            return CompletableFuture.completedFuture(content);
+          }
+          return hasCopy && CompletionCause.of(failure) instanceof OffsetOutOfRangeException
+              ? CompletableFuture.completedFuture(copy)
+              : CompletableFuture.<Content>failedFuture(failure);
+        })
         .thenCompose(found -> found);
   }
 
@@ -182,12 +178,11 @@ public final class RecordResender {
         .of(place.topic())
         .thenCompose(known -> fetch(known, place))
         .thenApplyAsync(fetched -> find(fetched, place), threads)
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    CompletionCause.of(failure) instanceof OffsetOutOfRangeException
-                        ? missing(place)
-                        : failure));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                CompletionCause.of(failure) instanceof OffsetOutOfRangeException
+                    ? missing(place)
+                    : failure));
   }
 
   private static OffsetOutOfRangeException missing(RecordPlace place) {

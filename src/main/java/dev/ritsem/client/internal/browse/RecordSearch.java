@@ -166,21 +166,20 @@ public final class RecordSearch {
     }
     TopicPartition partition = open.get(Math.floorMod(roundRobin++, open.size()));
     return read(known, partition)
-        .handle(
-            (step, failure) -> {
-              long now = clock.nanoTime();
-              if (failure == null) {
-                readNanos = now;
-                return CompletableFuture.completedStage(step);
-              }
-              Throwable cause = CompletionCause.of(failure);
-              if (cause instanceof OffsetOutOfRangeException) {
-                return skipDeleted(known, partition);
-              }
-              return cause instanceof RetriableException && now - readNanos < LEADER_NANOS_MAX
-                  ? findLeaders()
-                  : CompletableFuture.<Step>failedStage(failure);
-            })
+        .handle((step, failure) -> {
+          long now = clock.nanoTime();
+          if (failure == null) {
+            readNanos = now;
+            return CompletableFuture.completedStage(step);
+          }
+          Throwable cause = CompletionCause.of(failure);
+          if (cause instanceof OffsetOutOfRangeException) {
+            return skipDeleted(known, partition);
+          }
+          return cause instanceof RetriableException && now - readNanos < LEADER_NANOS_MAX
+              ? findLeaders()
+              : CompletableFuture.<Step>failedStage(failure);
+        })
         .thenCompose(step -> step);
   }
 
@@ -188,17 +187,15 @@ public final class RecordSearch {
   private CompletionStage<Step> skipDeleted(ClusterState known, TopicPartition partition) {
     return reader
         .offsets(known, List.of(partition), ClusterReader.START)
-        .thenCompose(
-            starts -> {
-              Long start = starts.get(partition);
-              if (start == null) {
-                return findLeaders();
-              }
-              ranges.computeIfPresent(
-                  partition,
-                  (key, range) -> range.at(start > range.position() ? start : range.end()));
-              return CompletableFuture.completedFuture(step(List.of()));
-            });
+        .thenCompose(starts -> {
+          Long start = starts.get(partition);
+          if (start == null) {
+            return findLeaders();
+          }
+          ranges.computeIfPresent(
+              partition, (key, range) -> range.at(start > range.position() ? start : range.end()));
+          return CompletableFuture.completedFuture(step(List.of()));
+        });
   }
 
   /** Leaders move while a search goes on. */
@@ -206,12 +203,11 @@ public final class RecordSearch {
     return timers
         .pauseMs(LEADER_PAUSE_MS)
         .thenCompose(over -> reader.state())
-        .thenApply(
-            current -> {
-              var unused = topic(current);
-              state = current;
-              return step(List.of());
-            });
+        .thenApply(current -> {
+          var unused = topic(current);
+          state = current;
+          return step(List.of());
+        });
   }
 
   private CompletionStage<Step> start(ClusterState current) {
@@ -274,12 +270,11 @@ public final class RecordSearch {
   }
 
   private CompletionStage<Step> extend(Map<TopicPartition, Long> ends) {
-    ends.forEach(
-        (partition, end) ->
-            ranges.computeIfPresent(
-                partition,
-                (key, range) ->
-                    new Range(range.start(), range.position(), Math.max(range.end(), end))));
+    ends.forEach((partition, end) ->
+        ranges.computeIfPresent(
+            partition,
+            (key, range) ->
+                new Range(range.start(), range.position(), Math.max(range.end(), end))));
     readNanos = clock.nanoTime();
     return ends.size() < ranges.size()
         ? findLeaders()

@@ -76,11 +76,10 @@ public final class TopicReader {
     return reads
         .acquireWhenFree(user, READS_OF_USER_MAX, threads)
         .thenCompose(acquired -> work.apply(memory))
-        .whenComplete(
-            (done, failure) -> {
-              memory.close();
-              reads.release(user, 1);
-            });
+        .whenComplete((done, failure) -> {
+          memory.close();
+          reads.release(user, 1);
+        });
   }
 
   /**
@@ -118,11 +117,10 @@ public final class TopicReader {
               return read;
             },
             turns)
-        .handle(
-            (read, failure) ->
-                failure == null
-                    ? CompletableFuture.completedStage(read)
-                    : afterFailure(partition, offset, CompletionCause.of(failure)))
+        .handle((read, failure) ->
+            failure == null
+                ? CompletableFuture.completedStage(read)
+                : afterFailure(partition, offset, CompletionCause.of(failure)))
         .thenCompose(read -> read);
   }
 
@@ -135,10 +133,8 @@ public final class TopicReader {
       return CompletableFuture.failedFuture(cause);
     }
     return offsets(List.of(partition), START)
-        .thenApply(
-            starts ->
-                new ReadRecords(
-                    List.of(), Math.max(0, starts.getOrDefault(partition, offset)), false));
+        .thenApply(starts ->
+            new ReadRecords(List.of(), Math.max(0, starts.getOrDefault(partition, offset)), false));
   }
 
   private TopicLeaders topic(String name) {

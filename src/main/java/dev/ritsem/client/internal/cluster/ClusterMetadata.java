@@ -87,11 +87,9 @@ public final class ClusterMetadata {
     Map<Integer, BrokerAddress> addresses = new HashMap<>();
     response
         .brokers()
-        .forEach(
-            broker ->
-                addresses.put(
-                    broker.nodeId(),
-                    new BrokerAddress(broker.nodeId(), broker.host(), broker.port())));
+        .forEach(broker ->
+            addresses.put(
+                broker.nodeId(), new BrokerAddress(broker.nodeId(), broker.host(), broker.port())));
     Map<String, TopicMetadata> merged = new HashMap<>(topics);
     for (MetadataResponseTopic topic : response.topics()) {
       if (topic.name() != null) {

@@ -146,20 +146,18 @@ public final class CommittingStage<I, O> extends GraphStage<FlowShape<I, O>> {
       }
       cancelTimer(INTERVAL);
       Map<OffsetCommitter, List<DeliveredRecord>> bySource = new HashMap<>();
-      batchOffsets.forEach(
-          offset ->
-              bySource
-                  .computeIfAbsent(offset.committer(), source -> new ArrayList<>())
-                  .add(offset.delivered()));
+      batchOffsets.forEach(offset ->
+          bySource
+              .computeIfAbsent(offset.committer(), source -> new ArrayList<>())
+              .add(offset.delivered()));
       Flight<O> flight = new Flight<>(new ArrayDeque<>(results.apply(batch)));
       flights.add(flight);
       batch = new ArrayList<>();
       batchOffsets = new ArrayList<>();
       batchBytes = 0;
       List<CompletableFuture<Done>> commits = new ArrayList<>();
-      bySource.forEach(
-          (source, records) ->
-              commits.add(source.commit(records, settings.order()).toCompletableFuture()));
+      bySource.forEach((source, records) ->
+          commits.add(source.commit(records, settings.order()).toCompletableFuture()));
       CompletionStage<Void> all =
           CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new));
       Callbacks.onComplete(all, (done, failure) -> settled.invoke(new Settled<>(flight, failure)));

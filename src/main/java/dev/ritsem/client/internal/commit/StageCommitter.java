@@ -40,12 +40,11 @@ public final class StageCommitter implements OffsetCommitter {
   @Override
   public CompletionStage<Done> commit(List<DeliveredRecord> done, CommitOrder order) {
     List<DeliveredRecord> records = List.copyOf(done);
-    return stage.ask(
-        (core, settled) ->
-            core.done(
-                records,
-                order == CommitOrder.CUMULATIVE,
-                outcome -> settle(records, outcome, settled)));
+    return stage.ask((core, settled) ->
+        core.done(
+            records,
+            order == CommitOrder.CUMULATIVE,
+            outcome -> settle(records, outcome, settled)));
   }
 
   private static void settle(

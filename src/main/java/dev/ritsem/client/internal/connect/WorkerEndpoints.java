@@ -55,9 +55,8 @@ public final class WorkerEndpoints {
   /** Clients for the workers in the settings; none if these name none. */
   public static List<ConnectRest> clients(Settings settings) {
     return settings.get(WORKERS).stream()
-        .map(
-            worker ->
-                new ConnectRest(URI.create("http://" + worker), credentials(settings).orElse(null)))
+        .map(worker ->
+            new ConnectRest(URI.create("http://" + worker), credentials(settings).orElse(null)))
         .toList();
   }
 

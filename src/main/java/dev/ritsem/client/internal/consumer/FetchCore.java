@@ -225,15 +225,14 @@ public final class FetchCore implements ClientCore {
     sample.add(StreamMetric.CONSUMER_BYTES, bytesFetched());
     sample.add(StreamMetric.CONSUMER_BUFFERED_BYTES, bufferedBytes());
     lag()
-        .forEach(
-            (partition, lag) ->
-                sample.add(
-                    StreamMetric.CONSUMER_LAG,
-                    lag,
-                    "topic",
-                    partition.topic(),
-                    "partition",
-                    Integer.toString(partition.partition())));
+        .forEach((partition, lag) ->
+            sample.add(
+                StreamMetric.CONSUMER_LAG,
+                lag,
+                "topic",
+                partition.topic(),
+                "partition",
+                Integer.toString(partition.partition())));
   }
 
   public long bufferedBytes() {

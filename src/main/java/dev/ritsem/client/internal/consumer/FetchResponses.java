@@ -113,20 +113,16 @@ final class FetchResponses {
     Map<TopicPartition, PartitionReader> unanswered = new HashMap<>(asked);
     response
         .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        found -> {
-                          PartitionReader reader =
-                              unanswered.remove(
-                                  new TopicPartition(topic.name(), found.partitionIndex()));
-                          if (reader != null && !reader.isDropped()) {
-                            onListed(
-                                reader, ErrorCode.of(found.errorCode()), found.offset(), nowMs);
-                          }
-                        }));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(found -> {
+                  PartitionReader reader =
+                      unanswered.remove(new TopicPartition(topic.name(), found.partitionIndex()));
+                  if (reader != null && !reader.isDropped()) {
+                    onListed(reader, ErrorCode.of(found.errorCode()), found.offset(), nowMs);
+                  }
+                }));
     unanswered.values().forEach(reader -> tryLater(reader, nowMs));
   }
 
@@ -172,15 +168,14 @@ final class FetchResponses {
     }
     unanswered
         .values()
-        .forEach(
-            reader -> {
-              if (error == ErrorCode.NONE) {
-                // A full response may lack some partitions.
-                reader.requested(false);
-              } else {
-                tryLater(reader, nowMs);
-              }
-            });
+        .forEach(reader -> {
+          if (error == ErrorCode.NONE) {
+            // A full response may lack some partitions.
+            reader.requested(false);
+          } else {
+            tryLater(reader, nowMs);
+          }
+        });
   }
 
   private void noteLeader(

@@ -38,11 +38,10 @@ final class ReaderTable {
     plan.topics().forEach(metadata::want);
     plan.pattern().ifPresent(pattern -> metadata.wantAll());
     plan.partitions()
-        .forEach(
-            (partition, start) -> {
-              metadata.want(partition.topic());
-              readers.put(partition, reader(partition, start));
-            });
+        .forEach((partition, start) -> {
+          metadata.want(partition.topic());
+          readers.put(partition, reader(partition, start));
+        });
   }
 
   private PartitionReader reader(TopicPartition partition, Position start) {
@@ -171,24 +170,22 @@ final class ReaderTable {
   /** The next offset to deliver of each partition with a known position. */
   Map<TopicPartition, Long> positions() {
     Map<TopicPartition, Long> positions = new HashMap<>();
-    readers.forEach(
-        (partition, reader) -> {
-          if (reader.hasPosition()) {
-            positions.put(partition, reader.deliveredPosition());
-          }
-        });
+    readers.forEach((partition, reader) -> {
+      if (reader.hasPosition()) {
+        positions.put(partition, reader.deliveredPosition());
+      }
+    });
     return positions;
   }
 
   /** The number of records between position and end of each partition, as of the last response. */
   Map<TopicPartition, Long> lag() {
     Map<TopicPartition, Long> lag = new HashMap<>();
-    readers.forEach(
-        (partition, reader) -> {
-          if (reader.lag() >= 0) {
-            lag.put(partition, reader.lag());
-          }
-        });
+    readers.forEach((partition, reader) -> {
+      if (reader.lag() >= 0) {
+        lag.put(partition, reader.lag());
+      }
+    });
     return lag;
   }
 }

@@ -66,13 +66,12 @@ public record BalanceView(
         nodes,
         report.plan().moves().stream()
             .limit(MOVES_SHOWN)
-            .map(
-                one ->
-                    new NextMove(
-                        one.partition().toString(),
-                        ids(one.before()),
-                        ids(one.after()),
-                        one.cause().text()))
+            .map(one ->
+                new NextMove(
+                    one.partition().toString(),
+                    ids(one.before()),
+                    ids(one.after()),
+                    one.cause().text()))
             .toList(),
         report.moves(),
         report.copiedBytes(),

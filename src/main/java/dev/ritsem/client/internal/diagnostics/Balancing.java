@@ -66,19 +66,17 @@ public final class Balancing {
           cluster
               .logDirectories(broker.value())
               .thenApply(found -> Map.of(broker, found))
-              .exceptionally(
-                  failure -> {
-                    missing.put(broker, missing("load", broker, failure, AclOperation.DESCRIBE));
-                    return Map.of();
-                  }));
+              .exceptionally(failure -> {
+                missing.put(broker, missing("load", broker, failure, AclOperation.DESCRIBE));
+                return Map.of();
+              }));
       traffic.add(
           traffic(broker)
-              .exceptionally(
-                  failure -> {
-                    missing.putIfAbsent(
-                        broker, missing("traffic", broker, failure, AclOperation.DESCRIBE_CONFIGS));
-                    return Map.of();
-                  }));
+              .exceptionally(failure -> {
+                missing.putIfAbsent(
+                    broker, missing("traffic", broker, failure, AclOperation.DESCRIBE_CONFIGS));
+                return Map.of();
+              }));
     }
     return ClusterReader.merged(directories)
         .thenCombine(ClusterReader.merged(traffic), (found, rates) -> loads(found, rates, missing));
@@ -98,12 +96,11 @@ public final class Balancing {
   private CompletionStage<Map<TopicPartition, Traffic>> traffic(BrokerId broker) {
     return cluster
         .callOne(broker.value(), RitsemCalls.DESCRIBE_TRAFFIC, new RitsemCalls.Empty())
-        .thenApply(
-            report ->
-                report.partitions().stream()
-                    .collect(
-                        Collectors.toMap(
-                            TrafficReport.Entry::partition, TrafficReport.Entry::traffic)));
+        .thenApply(report ->
+            report.partitions().stream()
+                .collect(
+                    Collectors.toMap(
+                        TrafficReport.Entry::partition, TrafficReport.Entry::traffic)));
   }
 
   private static MeasuredLoads loads(
@@ -111,27 +108,22 @@ public final class Balancing {
       Map<TopicPartition, Traffic> traffic,
       Map<BrokerId, String> missing) {
     MeasuredLoads loads = new MeasuredLoads(new HashMap<>(), new HashMap<>(), traffic, missing);
-    all.forEach(
-        (broker, directories) -> {
-          for (LogDirectory directory : directories) {
-            if (!directory.failed()) {
-              loads
-                  .freeBytes()
-                  .merge(broker, directory.cordoned() ? 0 : directory.usableBytes(), Long::sum);
-            }
-            // A replica that is being copied has less than the others.
-            directory
-                .partitions()
-                .forEach(
-                    (one, bytes) ->
-                        loads
-                            .bytes()
-                            .merge(
-                                new TopicPartition(one.topic(), one.partition()),
-                                bytes,
-                                Math::max));
-          }
-        });
+    all.forEach((broker, directories) -> {
+      for (LogDirectory directory : directories) {
+        if (!directory.failed()) {
+          loads
+              .freeBytes()
+              .merge(broker, directory.cordoned() ? 0 : directory.usableBytes(), Long::sum);
+        }
+        // A replica that is being copied has less than the others.
+        directory
+            .partitions()
+            .forEach((one, bytes) ->
+                loads
+                    .bytes()
+                    .merge(new TopicPartition(one.topic(), one.partition()), bytes, Math::max));
+      }
+    });
     return loads;
   }
 }

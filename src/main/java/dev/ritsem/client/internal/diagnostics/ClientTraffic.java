@@ -92,23 +92,22 @@ public record ClientTraffic(
     double rate = time > nanos ? TimeUnit.SECONDS.toNanos(1) / (double) (time - nanos) : 0;
     Map<Name, List<Change>> changes = new HashMap<>();
     SortedMap<Integer, String> missing = new TreeMap<>();
-    now.forEach(
-        (node, found) -> {
-          if (found.fault() != null) {
-            missing.put(node, found.fault());
-          }
-          Map<ClientUsage.Client, ClientUsage> before = new HashMap<>();
-          BrokerClients known = readings.get(node);
-          if (known != null) {
-            known.clients().forEach(one -> before.put(one.client(), one));
-          }
-          for (ClientUsage one : found.clients()) {
-            changes
-                .computeIfAbsent(
-                    new Name(one.client().user(), one.client().id()), added -> new ArrayList<>())
-                .add(new Change(node, one, before.getOrDefault(one.client(), one)));
-          }
-        });
+    now.forEach((node, found) -> {
+      if (found.fault() != null) {
+        missing.put(node, found.fault());
+      }
+      Map<ClientUsage.Client, ClientUsage> before = new HashMap<>();
+      BrokerClients known = readings.get(node);
+      if (known != null) {
+        known.clients().forEach(one -> before.put(one.client(), one));
+      }
+      for (ClientUsage one : found.clients()) {
+        changes
+            .computeIfAbsent(
+                new Name(one.client().user(), one.client().id()), added -> new ArrayList<>())
+            .add(new Change(node, one, before.getOrDefault(one.client(), one)));
+      }
+    });
     return new ClientTraffic(
         time,
         now,

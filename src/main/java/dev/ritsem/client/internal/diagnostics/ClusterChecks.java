@@ -94,12 +94,11 @@ public final class ClusterChecks {
     directories.known().forEach(checks::disk);
     directories
         .missing()
-        .forEach(
-            (node, reason) ->
-                checks.add(
-                    Level.WARNING,
-                    "disks",
-                    "the disk status of node %s is unknown: %s".formatted(node, reason)));
+        .forEach((node, reason) ->
+            checks.add(
+                Level.WARNING,
+                "disks",
+                "the disk status of node %s is unknown: %s".formatted(node, reason)));
     List<Integer> silent =
         state.brokers().keySet().stream()
             .filter(id -> !nodes.containsKey(id) || nodes.get(id).answerMs() == null)
@@ -154,13 +153,12 @@ public final class ClusterChecks {
                 Quantities.bytes(directory.usableBytes())));
     directory
         .strays()
-        .forEach(
-            stray ->
-                add(
-                    Level.WARNING,
-                    "disks",
-                    "%s holds %s of records that were set aside as a stray partition: %s"
-                        .formatted(name, Quantities.bytes(stray.sizeInBytes()), stray.name())));
+        .forEach(stray ->
+            add(
+                Level.WARNING,
+                "disks",
+                "%s holds %s of records that were set aside as a stray partition: %s"
+                    .formatted(name, Quantities.bytes(stray.sizeInBytes()), stray.name())));
     if (directory.path().startsWith("/tmp/")) {
       add(
           Level.WARNING,
@@ -183,13 +181,12 @@ public final class ClusterChecks {
     int before = findings.size();
     for (String name : SHARED) {
       Map<String, List<Integer>> byValue = new TreeMap<>();
-      nodes.forEach(
-          (node, facts) -> {
-            String value = facts.settings().get(name);
-            if (value != null) {
-              byValue.computeIfAbsent(value, key -> new ArrayList<>()).add(node);
-            }
-          });
+      nodes.forEach((node, facts) -> {
+        String value = facts.settings().get(name);
+        if (value != null) {
+          byValue.computeIfAbsent(value, key -> new ArrayList<>()).add(node);
+        }
+      });
       if (byValue.size() > 1) {
         add(Level.WARNING, "settings", "%s differs between nodes: %s".formatted(name, byValue));
       }

@@ -29,19 +29,18 @@ final class ClusterInspection {
   CompletionStage<List<Finding>> run() {
     return reader
         .state()
-        .thenCompose(
-            state -> {
-              List<CompletionStage<Map<Integer, NodeFacts>>> facts = new ArrayList<>();
-              state.brokers().keySet().forEach(node -> facts.add(facts(node)));
-              CompletionStage<LogDirectories> directories = reader.logDirectories(state);
-              CompletionStage<@Nullable Long> ahead = ahead();
-              return ClusterReader.merged(facts)
-                  .thenCombine(directories, Map::entry)
-                  .thenCombine(
-                      ahead,
-                      (found, clockMs) ->
-                          ClusterChecks.of(state, found.getKey(), found.getValue(), clockMs));
-            });
+        .thenCompose(state -> {
+          List<CompletionStage<Map<Integer, NodeFacts>>> facts = new ArrayList<>();
+          state.brokers().keySet().forEach(node -> facts.add(facts(node)));
+          CompletionStage<LogDirectories> directories = reader.logDirectories(state);
+          CompletionStage<@Nullable Long> ahead = ahead();
+          return ClusterReader.merged(facts)
+              .thenCombine(directories, Map::entry)
+              .thenCombine(
+                  ahead,
+                  (found, clockMs) ->
+                      ClusterChecks.of(state, found.getKey(), found.getValue(), clockMs));
+        });
   }
 
   private CompletionStage<Map<Integer, NodeFacts>> facts(int node) {
@@ -54,15 +53,14 @@ final class ClusterInspection {
                 .setClientSoftwareName("ritsem")
                 .setClientSoftwareVersion("1"),
             ApiVersionsResponseData.class)
-        .thenCompose(
-            versions -> {
-              long ms = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begin);
-              Map<Short, Short> highest = new HashMap<>();
-              versions.apiKeys().forEach(api -> highest.put(api.apiKey(), api.maxVersion()));
-              return reader
-                  .settings(node, ClusterChecks.SHARED)
-                  .thenApply(settings -> Map.of(node, new NodeFacts(ms, highest, settings)));
-            });
+        .thenCompose(versions -> {
+          long ms = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begin);
+          Map<Short, Short> highest = new HashMap<>();
+          versions.apiKeys().forEach(api -> highest.put(api.apiKey(), api.maxVersion()));
+          return reader
+              .settings(node, ClusterChecks.SHARED)
+              .thenApply(settings -> Map.of(node, new NodeFacts(ms, highest, settings)));
+        });
   }
 
   /** The quorum's leader reports when it was last in step with itself: now. */

@@ -123,14 +123,9 @@ public final class ClusterOperations {
   private static LogDirsDescription describe(LogDirectories directories) {
     return new LogDirsDescription(
         directories.known().stream()
-            .map(
-                one ->
-                    new LogDirsDescription.LogDir(
-                        one.broker(),
-                        one.path(),
-                        one.failed(),
-                        one.usableBytes(),
-                        one.partitions()))
+            .map(one ->
+                new LogDirsDescription.LogDir(
+                    one.broker(), one.path(), one.failed(), one.usableBytes(), one.partitions()))
             .toList(),
         directories.missing());
   }

@@ -266,27 +266,25 @@ public final class ClusterReader {
                                     .setPartitionIndex(0)))));
     return parts
         .atAny(ApiKeys.DESCRIBE_QUORUM, request, DescribeQuorumResponseData.class)
-        .thenApply(
-            response -> {
-              throwIfFailed(response.errorCode(), response.errorMessage());
-              response.topics().stream()
-                  .flatMap(topic -> topic.partitions().stream())
-                  .forEach(quorum -> throwIfFailed(quorum.errorCode(), quorum.errorMessage()));
-              return response;
-            });
+        .thenApply(response -> {
+          throwIfFailed(response.errorCode(), response.errorMessage());
+          response.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .forEach(quorum -> throwIfFailed(quorum.errorCode(), quorum.errorMessage()));
+          return response;
+        });
   }
 
   /** What the clock of the quorum's leader shows, in ms; 0 if it does not say so. */
   CompletionStage<Long> quorumTime() {
     return quorum()
-        .thenApply(
-            response ->
-                response.topics().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .flatMap(quorum -> quorum.currentVoters().stream())
-                    .mapToLong(voter -> voter.lastCaughtUpTimestamp())
-                    .max()
-                    .orElse(0))
+        .thenApply(response ->
+            response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(quorum -> quorum.currentVoters().stream())
+                .mapToLong(voter -> voter.lastCaughtUpTimestamp())
+                .max()
+                .orElse(0))
         .exceptionally(failure -> 0L);
   }
 
@@ -325,12 +323,11 @@ public final class ClusterReader {
     partitions.forEach(partition -> timestamps.put(partition, timestamp));
     return cluster
         .at(leader, partitions, ClusterQueries.offsets(timestamps, SEARCH_MS_MAX))
-        .thenApply(
-            found -> {
-              Map<TopicPartition, Long> offsets = PartitionOrder.newMap();
-              found.values().forEach((partition, one) -> offsets.put(partition, one.offset()));
-              return offsets;
-            });
+        .thenApply(found -> {
+          Map<TopicPartition, Long> offsets = PartitionOrder.newMap();
+          found.values().forEach((partition, one) -> offsets.put(partition, one.offset()));
+          return offsets;
+        });
   }
 
   /** The starts or ends. Kafka's handler would be slow for topics with equal hashes. */
@@ -354,11 +351,10 @@ public final class ClusterReader {
     return parts
         .at(leader, ApiKeys.LIST_OFFSETS, request, ListOffsetsResponseData.class)
         .thenApply(ClusterReader::known)
-        .exceptionally(
-            failure -> {
-              log.debug("The offsets of partitions at node {} stay unknown", leader, failure);
-              return Map.of();
-            });
+        .exceptionally(failure -> {
+          log.debug("The offsets of partitions at node {} stay unknown", leader, failure);
+          return Map.of();
+        });
   }
 
   private static Map<TopicPartition, Long> known(ListOffsetsResponseData response) {
@@ -387,16 +383,14 @@ public final class ClusterReader {
             ConfigRequests.describe(
                 ConfigResource.Type.BROKER, List.of(Integer.toString(node)), names),
             DescribeConfigsResponseData.class)
-        .thenApply(
-            response -> {
-              Map<String, String> settings = new TreeMap<>();
-              response.results().stream()
-                  .flatMap(result -> result.configs().stream())
-                  .forEach(
-                      entry ->
-                          settings.put(entry.name(), entry.value() == null ? "" : entry.value()));
-              return settings;
-            });
+        .thenApply(response -> {
+          Map<String, String> settings = new TreeMap<>();
+          response.results().stream()
+              .flatMap(result -> result.configs().stream())
+              .forEach(
+                  entry -> settings.put(entry.name(), entry.value() == null ? "" : entry.value()));
+          return settings;
+        });
   }
 
   static void throwIfFailed(short code, @Nullable String message) {

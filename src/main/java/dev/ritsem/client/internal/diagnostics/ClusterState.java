@@ -214,10 +214,9 @@ public record ClusterState(
   Placement placement(IntPredicate open) {
     return new Placement(
         brokers.values().stream()
-            .map(
-                one ->
-                    new Placement.Broker(
-                        one.id(), one.rack(), one.up(), one.up() && open.test(one.id())))
+            .map(one ->
+                new Placement.Broker(
+                    one.id(), one.rack(), one.up(), one.up() && open.test(one.id())))
             .toList(),
         Placement.FIRST);
   }

@@ -176,15 +176,12 @@ public final class ClusterVerification {
     statuses.forEach((node, status) -> collect(node, status, damage, unverified));
     // A broker has no replica for a log in a directory that was unusable at its start.
     partitions(state)
-        .forEach(
-            one ->
-                one.partition().offline().stream()
-                    .filter(node -> !failed.containsKey(node))
-                    .forEach(
-                        node ->
-                            unverified.add(
-                                "%s on node %s: the replica is offline"
-                                    .formatted(one.name(), node))));
+        .forEach(one ->
+            one.partition().offline().stream()
+                .filter(node -> !failed.containsKey(node))
+                .forEach(node ->
+                    unverified.add(
+                        "%s on node %s: the replica is offline".formatted(one.name(), node))));
     damage.sort(Comparator.comparing(Damage::partition));
     return new Result(
         verifiedBytes(),
@@ -202,12 +199,10 @@ public final class ClusterVerification {
 
   private List<Rebuilt> rebuilt() {
     List<Rebuilt> rebuilt = new ArrayList<>();
-    statuses.forEach(
-        (node, status) ->
-            status.findings().stream()
-                .filter(one -> one.rebuiltFiles() > 0)
-                .forEach(
-                    one -> rebuilt.add(new Rebuilt(one.partition(), node, one.rebuiltFiles()))));
+    statuses.forEach((node, status) ->
+        status.findings().stream()
+            .filter(one -> one.rebuiltFiles() > 0)
+            .forEach(one -> rebuilt.add(new Rebuilt(one.partition(), node, one.rebuiltFiles()))));
     rebuilt.sort(Comparator.comparing(Rebuilt::partition));
     return rebuilt;
   }

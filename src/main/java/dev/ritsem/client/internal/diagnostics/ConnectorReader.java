@@ -82,16 +82,15 @@ public final class ConnectorReader {
     unread = "";
     return reader
         .offsets(state, ClusterState.partitionsOf(List.of(topic)), ClusterReader.START)
-        .thenCompose(
-            starts -> {
-              if (starts.size() < topic.partitions().size()) {
-                unread = "some partitions of %s could not be read".formatted(TOPIC);
-              }
-              starts.forEach((partition, start) -> positions.merge(partition, start, Math::max));
-              Queue<TopicPartition> waiting = new ArrayDeque<>(positions.keySet());
-              waiting.retainAll(starts.keySet());
-              return readInTurns(state, topic, waiting, clock.nanoTime());
-            })
+        .thenCompose(starts -> {
+          if (starts.size() < topic.partitions().size()) {
+            unread = "some partitions of %s could not be read".formatted(TOPIC);
+          }
+          starts.forEach((partition, start) -> positions.merge(partition, start, Math::max));
+          Queue<TopicPartition> waiting = new ArrayDeque<>(positions.keySet());
+          waiting.retainAll(starts.keySet());
+          return readInTurns(state, topic, waiting, clock.nanoTime());
+        })
         .exceptionally(this::failed)
         .thenApply(done -> result());
   }
@@ -135,14 +134,13 @@ public final class ConnectorReader {
               positions.put(partition, next);
               return next < fetched.highWatermark();
             })
-        .thenAccept(
-            hasMore -> {
-              if (hasMore && positions.getOrDefault(partition, offset) > offset) {
-                waiting.add(partition);
-              } else if (hasMore) {
-                endedEarly();
-              }
-            })
+        .thenAccept(hasMore -> {
+          if (hasMore && positions.getOrDefault(partition, offset) > offset) {
+            waiting.add(partition);
+          } else if (hasMore) {
+            endedEarly();
+          }
+        })
         .exceptionally(this::failed)
         .thenCompose(done -> readInTurns(state, topic, waiting, begunNanos));
   }

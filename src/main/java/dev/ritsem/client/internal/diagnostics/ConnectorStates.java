@@ -76,10 +76,8 @@ final class ConnectorStates {
     return parts.entrySet().stream()
         // Tasks may be there for a moment longer than their connector.
         .filter(connector -> connector.getValue().containsKey(ITSELF))
-        .map(
-            connector ->
-                new ConnectorStatus(
-                    connector.getKey(), "", List.copyOf(connector.getValue().values())))
+        .map(connector ->
+            new ConnectorStatus(connector.getKey(), "", List.copyOf(connector.getValue().values())))
         .toList();
   }
 

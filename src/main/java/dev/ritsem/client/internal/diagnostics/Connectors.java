@@ -19,16 +19,14 @@ public record Connectors(List<ConnectorStatus> connectors, String missing) {
   /** What does nothing until it is started again, each with its cause in one line. */
   List<String> failed() {
     return connectors.stream()
-        .flatMap(
-            connector ->
-                connector.failed().stream()
-                    .map(
-                        part ->
-                            "%s%s: %s"
-                                .formatted(
-                                    connector.name(),
-                                    part.task() == null ? "" : " task " + part.task(),
-                                    part.error())))
+        .flatMap(connector ->
+            connector.failed().stream()
+                .map(part ->
+                    "%s%s: %s"
+                        .formatted(
+                            connector.name(),
+                            part.task() == null ? "" : " task " + part.task(),
+                            part.error())))
         .toList();
   }
 }

@@ -43,10 +43,8 @@ public final class CopyThrottle {
         ? alter(topics, bytesPerSecond, /* withRate= */ true)
         : cluster
             .state()
-            .thenCompose(
-                state ->
-                    limitsOthers(state, topics)
-                        .thenCombine(mayHideTopics(state), Boolean::logicalOr))
+            .thenCompose(state ->
+                limitsOthers(state, topics).thenCombine(mayHideTopics(state), Boolean::logicalOr))
             .thenCompose(others -> alter(topics, 0, !others));
   }
 
@@ -72,11 +70,10 @@ public final class CopyThrottle {
   private CompletionStage<Boolean> mayHideTopics(ClusterState state) {
     return cluster
         .logDirectories(state)
-        .thenApply(
-            disks ->
-                !disks.missing().isEmpty()
-                    || state.brokers().keySet().stream()
-                        .anyMatch(broker -> disks.hasOtherTopics(broker, state)));
+        .thenApply(disks ->
+            !disks.missing().isEmpty()
+                || state.brokers().keySet().stream()
+                    .anyMatch(broker -> disks.hasOtherTopics(broker, state)));
   }
 
   private CompletionStage<Void> alter(
@@ -88,11 +85,10 @@ public final class CopyThrottle {
           new ConfigResource(ConfigResource.Type.BROKER, ""),
           all(RATES, limited ? Long.toString(bytesPerSecond) : null));
     }
-    topics.forEach(
-        topic ->
-            changes.put(
-                new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                all(REPLICAS, limited ? ALL : null)));
+    topics.forEach(topic ->
+        changes.put(
+            new ConfigResource(ConfigResource.Type.TOPIC, topic),
+            all(REPLICAS, limited ? ALL : null)));
     return cluster
         .askAny(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,

@@ -104,13 +104,12 @@ final class DamageProblems {
     List<Problem> problems = new ArrayList<>();
     for (Kind kind : Kind.values()) {
       List<String> examples = new ArrayList<>();
-      suspects.forEach(
-          (partition, logs) -> {
-            List<String> details = details(kind, logs);
-            if (!details.isEmpty()) {
-              examples.add(partition + ": " + String.join("; ", details));
-            }
-          });
+      suspects.forEach((partition, logs) -> {
+        List<String> details = details(kind, logs);
+        if (!details.isEmpty()) {
+          examples.add(partition + ": " + String.join("; ", details));
+        }
+      });
       if (!examples.isEmpty()) {
         problems.add(
             HealthRules.problem(
@@ -132,9 +131,8 @@ final class DamageProblems {
     return Stream.of(Kind.values())
         .filter(kind -> !details(kind, logs).isEmpty())
         .findFirst()
-        .map(
-            kind ->
-                kind.next.replace(ANY_PARTITION, partition.topic() + ":" + partition.partition()))
+        .map(kind ->
+            kind.next.replace(ANY_PARTITION, partition.topic() + ":" + partition.partition()))
         .orElse(null);
   }
 
@@ -154,10 +152,8 @@ final class DamageProblems {
   private static List<String> byReplica(
       SuspectLogs logs, Function<ReplicaLog, List<OffsetRange>> affected) {
     return logs.logs().stream()
-        .flatMap(
-            log ->
-                offsets(affected.apply(log)).stream()
-                    .map(text -> text + " on node " + log.broker()))
+        .flatMap(log ->
+            offsets(affected.apply(log)).stream().map(text -> text + " on node " + log.broker()))
         .toList();
   }
 
@@ -171,11 +167,10 @@ final class DamageProblems {
 
   private static List<String> visible(ClusterState state, Stream<Offsets> all) {
     return all.filter(one -> state.topics().containsKey(one.topic()))
-        .map(
-            one ->
-                "%s-%s: %s"
-                    .formatted(
-                        one.topic(), one.partition(), SuspectLogs.offsets(List.of(one.offsets()))))
+        .map(one ->
+            "%s-%s: %s"
+                .formatted(
+                    one.topic(), one.partition(), SuspectLogs.offsets(List.of(one.offsets()))))
         .toList();
   }
 

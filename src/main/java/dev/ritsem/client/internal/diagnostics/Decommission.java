@@ -56,13 +56,12 @@ public final class Decommission {
   public CompletionStage<DecommissionStep> next(ClusterState state) {
     return cluster
         .suspectLogs(state)
-        .thenCompose(
-            suspects ->
-                suspects.values().stream()
-                    .flatMap(logs -> logs.lastCopyOn(node).stream())
-                    .findFirst()
-                    .<CompletionStage<DecommissionStep>>map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> nextStep(state)));
+        .thenCompose(suspects ->
+            suspects.values().stream()
+                .flatMap(logs -> logs.lastCopyOn(node).stream())
+                .findFirst()
+                .<CompletionStage<DecommissionStep>>map(CompletableFuture::completedFuture)
+                .orElseGet(() -> nextStep(state)));
   }
 
   private CompletionStage<DecommissionStep> nextStep(ClusterState state) {
@@ -80,11 +79,10 @@ public final class Decommission {
                 DecommissionStep.next(
                     new View(state, view.cordoned(), view.moving(), voters, view.controllers()),
                     node))
-        .thenCompose(
-            step ->
-                state.isUp(node) && needsAllTopics(step)
-                    ? unlessHidden(state, step)
-                    : CompletableFuture.completedFuture(step));
+        .thenCompose(step ->
+            state.isUp(node) && needsAllTopics(step)
+                ? unlessHidden(state, step)
+                : CompletableFuture.completedFuture(step));
   }
 
   /** The first step, and those that follow the moves. */
@@ -133,12 +131,11 @@ public final class Decommission {
     } else if (step instanceof AddVoter voter) {
       return quorum
           .add(voter.node(), List.of())
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  failures.merge(voter.node(), 1, Integer::sum);
-                }
-              });
+          .whenComplete((done, failure) -> {
+            if (failure != null) {
+              failures.merge(voter.node(), 1, Integer::sum);
+            }
+          });
     } else if (step instanceof RemoveVoter leaving) {
       return quorum.remove(leaving.voter());
     } else if (step instanceof Stop) {
@@ -153,13 +150,12 @@ public final class Decommission {
   public CompletionStage<Void> cancel() {
     return mover
         .ongoing()
-        .thenCompose(
-            moves ->
-                mover.cancel(
-                    moves.stream()
-                        .filter(move -> move.before().contains(node))
-                        .map(OngoingReassignment::partition)
-                        .toList()))
+        .thenCompose(moves ->
+            mover.cancel(
+                moves.stream()
+                    .filter(move -> move.before().contains(node))
+                    .map(OngoingReassignment::partition)
+                    .toList()))
         .thenCompose(refused -> cordon(false))
         .thenCompose(done -> balance(Command.FILL));
   }

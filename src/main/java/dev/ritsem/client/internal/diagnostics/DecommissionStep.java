@@ -133,10 +133,9 @@ public sealed interface DecommissionStep {
     return state
         .partitions()
         .filter(one -> wanted.contains(one.id()))
-        .filter(
-            one ->
-                !one.partition().hasLeader()
-                    || one.partition().offline().stream().anyMatch(id -> id != node))
+        .filter(one ->
+            !one.partition().hasLeader()
+                || one.partition().offline().stream().anyMatch(id -> id != node))
         .map(ClusterState.Located::id)
         .findFirst()
         .orElse(null);

@@ -42,11 +42,8 @@ public record GroupLag(
 
   /** Unknown ages of unread records first, then the highest. */
   public static final Comparator<GroupLag> BY_AGE =
-      Comparator.<GroupLag>comparingLong(
-              one ->
-                  one.lag() == null
-                      ? Long.MAX_VALUE
-                      : Objects.requireNonNullElse(one.seconds(), 0L))
+      Comparator.<GroupLag>comparingLong(one ->
+              one.lag() == null ? Long.MAX_VALUE : Objects.requireNonNullElse(one.seconds(), 0L))
           .reversed()
           .thenComparing(BY_LAG);
 

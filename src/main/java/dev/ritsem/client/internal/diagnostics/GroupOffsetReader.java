@@ -116,23 +116,21 @@ final class GroupOffsetReader {
       return CompletableFuture.completedFuture(rest);
     }
     return request(groups)
-        .thenCompose(
-            some -> {
-              some.forEach(found::add);
-              if (some.values().stream().allMatch(GroupOffsets::isUnreachable)) {
-                return CompletableFuture.completedFuture(some.values().stream().findFirst());
-              }
-              // The response may have had no room for them.
-              List<Listed> again =
-                  groups.stream()
-                      .filter(
-                          one ->
-                              some.getOrDefault(one.group(), GroupOffsets.LEFT_OUT).isUnreachable())
-                      .toList();
-              return again.isEmpty() || again.size() == groups.size()
-                  ? CompletableFuture.completedFuture(rest)
-                  : readInto(found, again, rest).thenApply(failed -> rest);
-            });
+        .thenCompose(some -> {
+          some.forEach(found::add);
+          if (some.values().stream().allMatch(GroupOffsets::isUnreachable)) {
+            return CompletableFuture.completedFuture(some.values().stream().findFirst());
+          }
+          // The response may have had no room for them.
+          List<Listed> again =
+              groups.stream()
+                  .filter(
+                      one -> some.getOrDefault(one.group(), GroupOffsets.LEFT_OUT).isUnreachable())
+                  .toList();
+          return again.isEmpty() || again.size() == groups.size()
+              ? CompletableFuture.completedFuture(rest)
+              : readInto(found, again, rest).thenApply(failed -> rest);
+        });
   }
 
   /** One request, for groups of one coordinator that are all share groups or all not. */
@@ -162,23 +160,21 @@ final class GroupOffsetReader {
         new OffsetFetchRequestData()
             .setGroups(
                 groups.stream()
-                    .map(
-                        one ->
-                            new OffsetFetchRequestGroup().setGroupId(one.group()).setTopics(null))
+                    .map(one ->
+                        new OffsetFetchRequestGroup().setGroupId(one.group()).setTopics(null))
                     .toList());
     return reader
         .partQueries()
         .cluster()
         .brokers()
         .send(new BrokerId(coordinator), ApiKeys.OFFSET_FETCH, request, OFFSETS_VERSION)
-        .thenApply(
-            response ->
-                ((OffsetFetchResponseData) response)
-                    .groups().stream()
-                        .collect(
-                            Collectors.toMap(
-                                OffsetFetchResponseGroup::groupId,
-                                group -> committed(coordinator, group))));
+        .thenApply(response ->
+            ((OffsetFetchResponseData) response)
+                .groups().stream()
+                    .collect(
+                        Collectors.toMap(
+                            OffsetFetchResponseGroup::groupId,
+                            group -> committed(coordinator, group))));
   }
 
   private static GroupOffsets committed(int coordinator, OffsetFetchResponseGroup group) {
@@ -215,11 +211,10 @@ final class GroupOffsetReader {
     return new DescribeShareGroupOffsetsRequestData()
         .setGroups(
             groups.stream()
-                .map(
-                    one ->
-                        new DescribeShareGroupOffsetsRequestGroup()
-                            .setGroupId(one.group())
-                            .setTopics(null))
+                .map(one ->
+                    new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(one.group())
+                        .setTopics(null))
                 .toList());
   }
 

@@ -128,32 +128,27 @@ public final class GroupReader {
   CompletionStage<GroupLags> readAlone(String group, LongConsumer charge) {
     return listing
         .find(group)
-        .thenCompose(
-            found ->
-                found.groups().isEmpty()
-                    ? CompletableFuture.completedFuture(new GroupLags(List.of(), found.missing()))
-                    : readAlone(List.copyOf(found.groups().values()), charge)
-                        .thenApply(lags -> new GroupLags(lags, found.missing())));
+        .thenCompose(found ->
+            found.groups().isEmpty()
+                ? CompletableFuture.completedFuture(new GroupLags(List.of(), found.missing()))
+                : readAlone(List.copyOf(found.groups().values()), charge)
+                    .thenApply(lags -> new GroupLags(lags, found.missing())));
   }
 
   private CompletionStage<List<GroupLag>> readAlone(List<Listed> group, LongConsumer charge) {
     return offsetReader
         .request(group)
-        .thenCompose(
-            offsets ->
-                chargedTopicsOf(offsets.values(), charge)
-                    .thenCompose(
-                        state ->
-                            lags(
-                                    state,
-                                    group,
-                                    offsets,
-                                    all -> reader.offsets(state, all, ClusterReader.END))
-                                .thenCompose(
-                                    lags ->
-                                        nextRecords(state, lags, previousOfOne)
-                                            .thenApply(
-                                                next -> withRecords(lags, next, previousOfOne)))));
+        .thenCompose(offsets ->
+            chargedTopicsOf(offsets.values(), charge)
+                .thenCompose(state ->
+                    lags(
+                            state,
+                            group,
+                            offsets,
+                            all -> reader.offsets(state, all, ClusterReader.END))
+                        .thenCompose(lags ->
+                            nextRecords(state, lags, previousOfOne)
+                                .thenApply(next -> withRecords(lags, next, previousOfOne)))));
   }
 
   /** Charges the offsets, and then the other partitions of their topics. */
@@ -164,24 +159,22 @@ public final class GroupReader {
     charge.accept(known + topics.size());
     return new StateReader(reader)
         .ofTopics(topics)
-        .thenApply(
-            state -> {
-              long all =
-                  state.topics().values().stream().mapToLong(one -> one.partitions().size()).sum();
-              charge.accept(Math.max(0, all - known));
-              return state;
-            });
+        .thenApply(state -> {
+          long all =
+              state.topics().values().stream().mapToLong(one -> one.partitions().size()).sum();
+          charge.accept(Math.max(0, all - known));
+          return state;
+        });
   }
 
   /** One group as its coordinator lists it, without partitions or lag. */
   CompletionStage<GroupLags> stateOf(String group) {
     return listing
         .find(group)
-        .thenApply(
-            found ->
-                new GroupLags(
-                    found.groups().values().stream().map(GroupReader::withoutLag).toList(),
-                    found.missing()));
+        .thenApply(found ->
+            new GroupLags(
+                found.groups().values().stream().map(GroupReader::withoutLag).toList(),
+                found.missing()));
   }
 
   private static GroupLag withoutLag(Listed group) {
@@ -222,26 +215,20 @@ public final class GroupReader {
             wanted,
             id -> BYTES_PER_GROUP + ID_BYTES_PER_CHARACTER * id.length(),
             bytesMax / 2)
-        .thenCompose(
-            found -> {
-              previous.trends().keySet().retainAll(found.groups().keySet());
-              Collection<Listed> groups = found.groups().values();
-              long fitting = (bytesMax - found.bytes()) / BYTES_PER_PARTITION;
-              return offsetReader
-                  .read(state, groups, Math.min(partitionsMax, fitting))
-                  .thenCompose(positions -> lags(state, groups, positions, ends))
-                  .thenCompose(
-                      lags ->
-                          nextRecords(state, lags, previous)
-                              .thenCompose(
-                                  next ->
-                                      withTransactions(
-                                          state, next, withRecords(lags, next, previous))))
-                  .thenApply(
-                      lags ->
-                          new GroupLags(
-                              lags.stream().sorted(GroupLag.BY_LAG).toList(), found.missing()));
-            });
+        .thenCompose(found -> {
+          previous.trends().keySet().retainAll(found.groups().keySet());
+          Collection<Listed> groups = found.groups().values();
+          long fitting = (bytesMax - found.bytes()) / BYTES_PER_PARTITION;
+          return offsetReader
+              .read(state, groups, Math.min(partitionsMax, fitting))
+              .thenCompose(positions -> lags(state, groups, positions, ends))
+              .thenCompose(lags ->
+                  nextRecords(state, lags, previous)
+                      .thenCompose(
+                          next -> withTransactions(state, next, withRecords(lags, next, previous))))
+              .thenApply(lags ->
+                  new GroupLags(lags.stream().sorted(GroupLag.BY_LAG).toList(), found.missing()));
+        });
   }
 
   /**
@@ -284,13 +271,11 @@ public final class GroupReader {
     GroupOffsets unnamed = new GroupOffsets(Map.of(), "its coordinator did not report it");
     return ends.apply(all)
         .thenCombine(reader.offsets(state, withoutOffset, ClusterReader.START), Bounds::new)
-        .thenApply(
-            bounds ->
-                groups.stream()
-                    .map(
-                        group ->
-                            lag(state, group, offsets.getOrDefault(group.group(), unnamed), bounds))
-                    .toList());
+        .thenApply(bounds ->
+            groups.stream()
+                .map(group ->
+                    lag(state, group, offsets.getOrDefault(group.group(), unnamed), bounds))
+                .toList());
   }
 
   /** The offsets that the leaders have named. */
@@ -363,35 +348,30 @@ public final class GroupReader {
     long nowMs = clock.nowMs();
     long nanos = clock.nanoTime();
     return groups.stream()
-        .map(
-            group -> {
-              List<PartitionLag> partitions =
-                  group.partitions().stream()
-                      .map(
-                          one ->
-                              one.isBehind()
-                                  ? with(one, found.get(position(group, one)), nowMs)
-                                  : one)
-                      .sorted(
-                          Comparator.comparingLong(
-                                  (PartitionLag one) ->
-                                      one.lag() == null ? Long.MAX_VALUE : one.lag())
-                              .reversed())
-                      .toList();
-              Long lag = group.lag() == null ? null : GroupLag.sum(partitions);
-              Long seconds = GroupLag.oldest(partitions);
-              return new GroupLag(
-                  group.group(),
-                  group.state(),
-                  group.type(),
-                  group.coordinator(),
-                  lag,
-                  seconds,
-                  previous.catchUp(group.group(), nanos, lag, seconds),
-                  partitions,
-                  null,
-                  group.unknown());
-            })
+        .map(group -> {
+          List<PartitionLag> partitions =
+              group.partitions().stream()
+                  .map(one ->
+                      one.isBehind() ? with(one, found.get(position(group, one)), nowMs) : one)
+                  .sorted(
+                      Comparator.comparingLong(
+                              (PartitionLag one) -> one.lag() == null ? Long.MAX_VALUE : one.lag())
+                          .reversed())
+                  .toList();
+          Long lag = group.lag() == null ? null : GroupLag.sum(partitions);
+          Long seconds = GroupLag.oldest(partitions);
+          return new GroupLag(
+              group.group(),
+              group.state(),
+              group.type(),
+              group.coordinator(),
+              lag,
+              seconds,
+              previous.catchUp(group.group(), nanos, lag, seconds),
+              partitions,
+              null,
+              group.unknown());
+        })
         .toList();
   }
 
@@ -457,35 +437,32 @@ public final class GroupReader {
   private CompletionStage<List<GroupLag>> withTransactions(
       ClusterState state, Map<Position, NextRecord> next, List<GroupLag> groups) {
     Map<String, List<TopicPartition>> held = new HashMap<>();
-    groups.forEach(
-        group -> {
-          List<TopicPartition> partitions =
-              group.partitions().stream()
-                  .filter(one -> one.seconds() != null && one.seconds() >= HELD_S_MIN)
-                  .filter(one -> isHeld(next.get(position(group, one))))
-                  .sorted(Comparator.comparing(PartitionLag::seconds).reversed())
-                  .map(one -> new TopicPartition(one.topic(), one.partition()))
-                  .toList();
-          if (!partitions.isEmpty()) {
-            held.put(group.group(), partitions);
-          }
-        });
+    groups.forEach(group -> {
+      List<TopicPartition> partitions =
+          group.partitions().stream()
+              .filter(one -> one.seconds() != null && one.seconds() >= HELD_S_MIN)
+              .filter(one -> isHeld(next.get(position(group, one))))
+              .sorted(Comparator.comparing(PartitionLag::seconds).reversed())
+              .map(one -> new TopicPartition(one.topic(), one.partition()))
+              .toList();
+      if (!partitions.isEmpty()) {
+        held.put(group.group(), partitions);
+      }
+    });
     Set<TopicPartition> seen = PartitionOrder.newSet();
     return held.isEmpty()
         ? CompletableFuture.completedFuture(groups)
         : transactions
             .read(state, held.values().stream().flatMap(List::stream).filter(seen::add).toList())
-            .thenApply(
-                found ->
-                    groups.stream()
-                        .map(
-                            group ->
-                                held.getOrDefault(group.group(), List.of()).stream()
-                                    .map(found::get)
-                                    .filter(Objects::nonNull)
-                                    .findFirst()
-                                    .map(group::withHolder)
-                                    .orElse(group))
-                        .toList());
+            .thenApply(found ->
+                groups.stream()
+                    .map(group ->
+                        held.getOrDefault(group.group(), List.of()).stream()
+                            .map(found::get)
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .map(group::withHolder)
+                            .orElse(group))
+                    .toList());
   }
 }

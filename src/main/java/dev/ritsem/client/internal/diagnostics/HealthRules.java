@@ -266,13 +266,10 @@ public final class HealthRules {
     List<String> files =
         directories.stream()
             .filter(one -> one.details().files().areMany())
-            .map(
-                one ->
-                    "node %s:%s of %s"
-                        .formatted(
-                            one.broker(),
-                            one.details().files().open(),
-                            one.details().files().limit()))
+            .map(one ->
+                "node %s:%s of %s"
+                    .formatted(
+                        one.broker(), one.details().files().open(), one.details().files().limit()))
             .distinct()
             .toList();
     if (!files.isEmpty()) {
@@ -288,12 +285,10 @@ public final class HealthRules {
     }
     List<String> strays =
         directories.stream()
-            .flatMap(
-                one ->
-                    one.strays().stream()
-                        .map(
-                            stray ->
-                                "node %s:%s/%s".formatted(one.broker(), one.path(), stray.name())))
+            .flatMap(one ->
+                one.strays().stream()
+                    .map(
+                        stray -> "node %s:%s/%s".formatted(one.broker(), one.path(), stray.name())))
             .toList();
     if (!strays.isEmpty()) {
       problems.add(
@@ -354,10 +349,8 @@ public final class HealthRules {
             .formatted(nodes(voters, "is a voter", "are voters").substring(1));
     boolean hasSpare =
         state.brokers().values().stream()
-            .anyMatch(
-                broker ->
-                    broker.up()
-                        && state.voters().stream().noneMatch(one -> one.id() == broker.id()));
+            .anyMatch(broker ->
+                broker.up() && state.voters().stream().noneMatch(one -> one.id() == broker.id()));
     if (!hasSpare || state.controller() == ClusterState.NONE) {
       return role + ", and no other broker can take over";
     }
@@ -396,17 +389,16 @@ public final class HealthRules {
         }
       }
     }
-    held.forEach(
-        (transaction, names) ->
-            problems.add(
-                problem(
-                    Status.DEGRADED,
-                    GROUPS_HELD,
-                    "%s blocked by %s"
-                        .formatted(
-                            count(names.size(), "group is", "groups are"), transaction.describe()),
-                    names,
-                    sentence(transaction.next()))));
+    held.forEach((transaction, names) ->
+        problems.add(
+            problem(
+                Status.DEGRADED,
+                GROUPS_HELD,
+                "%s blocked by %s"
+                    .formatted(
+                        count(names.size(), "group is", "groups are"), transaction.describe()),
+                names,
+                sentence(transaction.next()))));
     if (!idle.isEmpty()) {
       problems.add(
           problem(

@@ -48,40 +48,37 @@ final class HoldingTransactions {
   CompletionStage<Map<TopicPartition, HoldingTransaction>> read(
       ClusterState state, Collection<TopicPartition> partitions) {
     return producers(state, partitions.stream().limit(PARTITIONS_MAX).toList())
-        .thenCompose(
-            first ->
-                transactions(
-                        state,
-                        first.values().stream()
-                            .map(ProducerState::producerId)
-                            .collect(Collectors.toSet()))
-                    .thenApply(known -> joined(first, known)));
+        .thenCompose(first ->
+            transactions(
+                    state,
+                    first.values().stream()
+                        .map(ProducerState::producerId)
+                        .collect(Collectors.toSet()))
+                .thenApply(known -> joined(first, known)));
   }
 
   private Map<TopicPartition, HoldingTransaction> joined(
       Map<TopicPartition, ProducerState> first, Map<Long, Transaction> known) {
     long now = clock.nowMs();
     Map<TopicPartition, HoldingTransaction> open = new HashMap<>();
-    first.forEach(
-        (partition, producer) -> {
-          Transaction transaction = known.get(producer.producerId());
-          // What the producer wrote last is no start, but the transaction is at least that old.
-          long startMs = transaction == null ? producer.lastTimestamp() : transaction.startMs();
-          long ageMs = Math.max(0, now - startMs);
-          open.put(
-              partition,
-              new HoldingTransaction(
-                  partition.topic(),
-                  partition.partition(),
-                  producer.currentTransactionStartOffset().orElse(0),
-                  producer.producerId(),
-                  transaction == null ? null : transaction.id(),
-                  startMs <= 0 ? null : TimeUnit.MILLISECONDS.toSeconds(ageMs),
-                  transaction == null || startMs <= 0
-                      ? null
-                      : TimeUnit.MILLISECONDS.toSeconds(
-                          Math.max(0, transaction.timeoutMs() - ageMs))));
-        });
+    first.forEach((partition, producer) -> {
+      Transaction transaction = known.get(producer.producerId());
+      // What the producer wrote last is no start, but the transaction is at least that old.
+      long startMs = transaction == null ? producer.lastTimestamp() : transaction.startMs();
+      long ageMs = Math.max(0, now - startMs);
+      open.put(
+          partition,
+          new HoldingTransaction(
+              partition.topic(),
+              partition.partition(),
+              producer.currentTransactionStartOffset().orElse(0),
+              producer.producerId(),
+              transaction == null ? null : transaction.id(),
+              startMs <= 0 ? null : TimeUnit.MILLISECONDS.toSeconds(ageMs),
+              transaction == null || startMs <= 0
+                  ? null
+                  : TimeUnit.MILLISECONDS.toSeconds(Math.max(0, transaction.timeoutMs() - ageMs))));
+    });
     return open;
   }
 
@@ -115,11 +112,10 @@ final class HoldingTransactions {
     CompletionStage<Void> all = CompletableFuture.completedFuture(null);
     for (T key : keys) {
       all =
-          all.thenCompose(
-              before ->
-                  clock.nanoTime() - begin > READING_NANOS_MAX
-                      ? CompletableFuture.completedFuture(null)
-                      : read.apply(key).thenAccept(found::putAll));
+          all.thenCompose(before ->
+              clock.nanoTime() - begin > READING_NANOS_MAX
+                  ? CompletableFuture.completedFuture(null)
+                  : read.apply(key).thenAccept(found::putAll));
     }
     return all.thenApply(done -> found);
   }
@@ -127,12 +123,11 @@ final class HoldingTransactions {
   private static Map<TopicPartition, ProducerState> first(
       Map<TopicPartition, PartitionProducerState> producers) {
     Map<TopicPartition, ProducerState> first = new HashMap<>();
-    producers.forEach(
-        (partition, all) ->
-            all.activeProducers().stream()
-                .filter(one -> one.currentTransactionStartOffset().isPresent())
-                .min(Comparator.comparingLong(one -> one.currentTransactionStartOffset().orElse(0)))
-                .ifPresent(one -> first.put(partition, one)));
+    producers.forEach((partition, all) ->
+        all.activeProducers().stream()
+            .filter(one -> one.currentTransactionStartOffset().isPresent())
+            .min(Comparator.comparingLong(one -> one.currentTransactionStartOffset().orElse(0)))
+            .ifPresent(one -> first.put(partition, one)));
     return first;
   }
 
@@ -155,11 +150,10 @@ final class HoldingTransactions {
             List.of(new BrokerKey(OptionalInt.of(broker))),
             new ListTransactionsHandler(
                 new ListTransactionsOptions().filterProducerIds(producers), ClusterReader.LOG))
-        .thenCompose(
-            listed ->
-                oneByOne(
-                    listed.values().stream().flatMap(Collection::stream).toList(),
-                    one -> describe(broker, one.transactionalId())));
+        .thenCompose(listed ->
+            oneByOne(
+                listed.values().stream().flatMap(Collection::stream).toList(),
+                one -> describe(broker, one.transactionalId())));
   }
 
   /** One transaction at a time, because a response has all of its partitions. */
@@ -169,19 +163,15 @@ final class HoldingTransactions {
             broker,
             List.of(CoordinatorKey.byTransactionalId(transactionalId)),
             new DescribeTransactionsHandler(ClusterReader.LOG))
-        .thenApply(
-            described -> {
-              Map<Long, Transaction> open = new HashMap<>();
-              described.forEach(
-                  (key, one) ->
-                      one.transactionStartTimeMs()
-                          .ifPresent(
-                              startMs ->
-                                  open.put(
-                                      one.producerId(),
-                                      new Transaction(
-                                          key.idValue, startMs, one.transactionTimeoutMs()))));
-              return open;
-            });
+        .thenApply(described -> {
+          Map<Long, Transaction> open = new HashMap<>();
+          described.forEach((key, one) ->
+              one.transactionStartTimeMs()
+                  .ifPresent(startMs ->
+                      open.put(
+                          one.producerId(),
+                          new Transaction(key.idValue, startMs, one.transactionTimeoutMs()))));
+          return open;
+        });
   }
 }

@@ -23,14 +23,13 @@ final class LateCopies {
   /** One problem for each remedy. */
   static List<Problem> problems(Map<TopicPartition, RemoteCopy> copies) {
     Map<String, Map<TopicPartition, RemoteCopy>> byRemedy = new TreeMap<>();
-    copies.forEach(
-        (partition, copy) -> {
-          if (copy.isLate()) {
-            byRemedy
-                .computeIfAbsent(copy.next(), first -> PartitionOrder.newMap())
-                .put(partition, copy);
-          }
-        });
+    copies.forEach((partition, copy) -> {
+      if (copy.isLate()) {
+        byRemedy
+            .computeIfAbsent(copy.next(), first -> PartitionOrder.newMap())
+            .put(partition, copy);
+      }
+    });
     List<Problem> problems = new ArrayList<>();
     copies.values().stream()
         .filter(RemoteCopy::lacksStorage)

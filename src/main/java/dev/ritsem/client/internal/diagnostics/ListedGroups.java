@@ -114,16 +114,15 @@ final class ListedGroups {
         };
     return askAll(
             state, reader.partQueries(), (broker, groups) -> addAll(broker, groups, wanted, add))
-        .thenApply(
-            missing -> {
-              long bytes = room.trim();
-              if (leftOut.get() > 0) {
-                missing.add(
-                    "%s, so %s left out"
-                        .formatted(TOO_MANY, HealthRules.count(leftOut.get(), "is", "are")));
-              }
-              return new Listing(listed, missing, bytes);
-            });
+        .thenApply(missing -> {
+          long bytes = room.trim();
+          if (leftOut.get() > 0) {
+            missing.add(
+                "%s, so %s left out"
+                    .formatted(TOO_MANY, HealthRules.count(leftOut.get(), "is", "are")));
+          }
+          return new Listing(listed, missing, bytes);
+        });
   }
 
   /** The IDs of all groups, however long the brokers take. */
@@ -157,11 +156,10 @@ final class ListedGroups {
             queries
                 .groupsAt(new BrokerId(broker.id()), Set.of(), Set.of())
                 .thenApply(groups -> add.apply(broker.id(), groups))
-                .exceptionally(
-                    failure ->
-                        List.of(
-                            "node %s, which coordinates some groups: %s"
-                                .formatted(broker.id(), ClusterReader.reason(failure))));
+                .exceptionally(failure ->
+                    List.of(
+                        "node %s, which coordinates some groups: %s"
+                            .formatted(broker.id(), ClusterReader.reason(failure))));
         all =
             all.thenCombine(
                 missing,
@@ -181,25 +179,17 @@ final class ListedGroups {
         .cluster()
         .coordinators(CoordinatorType.GROUP, List.of(group))
         .thenApply(found -> found.all().values().iterator().next())
-        .thenCompose(
-            broker ->
-                queries
-                    .groupsAt(broker, OnlyGroupTag.request(group))
-                    .thenApply(
-                        groups -> {
-                          Map<String, Listed> listed = new HashMap<>();
-                          List<String> missing =
-                              addAll(
-                                  broker.value(),
-                                  groups,
-                                  group::equals,
-                                  one -> listed.put(group, one));
-                          return new Listing(listed, missing, 0);
-                        }))
-        .exceptionally(
-            failure ->
-                new Listing(
-                    Map.of(), List.of("its coordinator: " + ClusterReader.reason(failure)), 0));
+        .thenCompose(broker ->
+            queries
+                .groupsAt(broker, OnlyGroupTag.request(group))
+                .thenApply(groups -> {
+                  Map<String, Listed> listed = new HashMap<>();
+                  List<String> missing =
+                      addAll(broker.value(), groups, group::equals, one -> listed.put(group, one));
+                  return new Listing(listed, missing, 0);
+                }))
+        .exceptionally(failure ->
+            new Listing(Map.of(), List.of("its coordinator: " + ClusterReader.reason(failure)), 0));
   }
 
   /**

@@ -143,10 +143,8 @@ public final class LogDirectoryReader {
         directory
             .details()
             .copies()
-            .forEach(
-                (partition, copy) ->
-                    copies.merge(
-                        partition, copy, (one, other) -> one.lacksStorage() ? one : other));
+            .forEach((partition, copy) ->
+                copies.merge(partition, copy, (one, other) -> one.lacksStorage() ? one : other));
       }
       return copies;
     }
@@ -173,19 +171,17 @@ public final class LogDirectoryReader {
       }
     }
     return ClusterReader.merged(found)
-        .thenApply(
-            all -> {
-              List<LogDirectory> known = new ArrayList<>();
-              SortedMap<Integer, String> missing = new TreeMap<>();
-              new TreeMap<>(all)
-                  .values()
-                  .forEach(
-                      own -> {
-                        known.addAll(own.known());
-                        missing.putAll(own.missing());
-                      });
-              return new LogDirectories(known, missing);
-            });
+        .thenApply(all -> {
+          List<LogDirectory> known = new ArrayList<>();
+          SortedMap<Integer, String> missing = new TreeMap<>();
+          new TreeMap<>(all)
+              .values()
+              .forEach(own -> {
+                known.addAll(own.known());
+                missing.putAll(own.missing());
+              });
+          return new LogDirectories(known, missing);
+        });
   }
 
   /** The directories of one broker, without details; fails if it does not report them. */
@@ -199,14 +195,13 @@ public final class LogDirectoryReader {
   private CompletionStage<LogDirectories> read(int broker, DescribeLogDirsRequestData request) {
     return known(broker, request, storage(broker))
         .thenApply(known -> new LogDirectories(known, Collections.emptySortedMap()))
-        .exceptionally(
-            failure ->
-                new LogDirectories(
-                    List.of(),
-                    new TreeMap<>(
-                        Map.of(
-                            broker,
-                            ClusterReader.reason(failure, "the user", AclOperation.DESCRIBE)))));
+        .exceptionally(failure ->
+            new LogDirectories(
+                List.of(),
+                new TreeMap<>(
+                    Map.of(
+                        broker,
+                        ClusterReader.reason(failure, "the user", AclOperation.DESCRIBE)))));
   }
 
   private CompletionStage<List<LogDirectory>> known(
@@ -220,10 +215,8 @@ public final class LogDirectoryReader {
               List<LogDirectory> directories = new ArrayList<>();
               response
                   .results()
-                  .forEach(
-                      result ->
-                          directories.add(
-                              directory(broker, result, storage, directories.isEmpty())));
+                  .forEach(result ->
+                      directories.add(directory(broker, result, storage, directories.isEmpty())));
               return directories;
             });
   }
@@ -231,11 +224,10 @@ public final class LogDirectoryReader {
   private CompletionStage<StorageReport> storage(int broker) {
     return reader
         .callOne(broker, RitsemCalls.DESCRIBE_STORAGE, new RitsemCalls.Empty())
-        .exceptionallyCompose(
-            failure ->
-                CompletionCause.of(failure) instanceof UnsupportedVersionException
-                    ? CompletableFuture.completedFuture(StorageReport.NONE)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            CompletionCause.of(failure) instanceof UnsupportedVersionException
+                ? CompletableFuture.completedFuture(StorageReport.NONE)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static LogDirectory directory(
@@ -264,14 +256,13 @@ public final class LogDirectoryReader {
   /** The brokers that get no new replicas, because no log directory is known to take them. */
   CompletionStage<Set<Integer>> cordoned(ClusterState state) {
     return read(state, List.of())
-        .thenApply(
-            directories -> {
-              Set<Integer> brokers = new HashSet<>(directories.missing().keySet());
-              directories.known().forEach(one -> brokers.add(one.broker()));
-              directories.known().stream()
-                  .filter(one -> !one.cordoned() && !one.failed())
-                  .forEach(one -> brokers.remove(one.broker()));
-              return brokers;
-            });
+        .thenApply(directories -> {
+          Set<Integer> brokers = new HashSet<>(directories.missing().keySet());
+          directories.known().forEach(one -> brokers.add(one.broker()));
+          directories.known().stream()
+              .filter(one -> !one.cordoned() && !one.failed())
+              .forEach(one -> brokers.remove(one.broker()));
+          return brokers;
+        });
   }
 }

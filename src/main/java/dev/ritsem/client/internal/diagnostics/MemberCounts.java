@@ -66,17 +66,16 @@ public final class MemberCounts {
   /** Asks again for groups that a response may have had no room for. False if it yields nothing. */
   private CompletionStage<Boolean> countInto(Map<String, Integer> counts, List<GroupLag> groups) {
     return members(groups)
-        .thenCompose(
-            all -> {
-              Map<String, Integer> found = withCode(ErrorCode.NONE, all);
-              Map<String, Integer> refused = withCode(ErrorCode.COORDINATOR_NOT_AVAILABLE, all);
-              counts.putAll(found);
-              List<GroupLag> again =
-                  groups.stream().filter(one -> refused.containsKey(one.group())).toList();
-              return again.isEmpty() || again.size() == groups.size()
-                  ? CompletableFuture.completedFuture(!found.isEmpty())
-                  : countInto(counts, again).thenApply(yielded -> yielded || !found.isEmpty());
-            });
+        .thenCompose(all -> {
+          Map<String, Integer> found = withCode(ErrorCode.NONE, all);
+          Map<String, Integer> refused = withCode(ErrorCode.COORDINATOR_NOT_AVAILABLE, all);
+          counts.putAll(found);
+          List<GroupLag> again =
+              groups.stream().filter(one -> refused.containsKey(one.group())).toList();
+          return again.isEmpty() || again.size() == groups.size()
+              ? CompletableFuture.completedFuture(!found.isEmpty())
+              : countInto(counts, again).thenApply(yielded -> yielded || !found.isEmpty());
+        });
   }
 
   private static Map<String, Integer> withCode(ErrorCode code, List<Count> counts) {
@@ -98,13 +97,10 @@ public final class MemberCounts {
                       ApiKeys.DESCRIBE_GROUPS,
                       new DescribeGroupsRequestData().setGroups(ids),
                       DescribeGroupsResponseData.class)
-                  .thenApply(
-                      response ->
-                          response.groups().stream()
-                              .map(
-                                  one ->
-                                      new Count(
-                                          one.groupId(), one.errorCode(), one.members().size())));
+                  .thenApply(response ->
+                      response.groups().stream()
+                          .map(one ->
+                              new Count(one.groupId(), one.errorCode(), one.members().size())));
           case "consumer" ->
               reader
                   .askOne(
@@ -112,13 +108,10 @@ public final class MemberCounts {
                       ApiKeys.CONSUMER_GROUP_DESCRIBE,
                       new ConsumerGroupDescribeRequestData().setGroupIds(ids),
                       ConsumerGroupDescribeResponseData.class)
-                  .thenApply(
-                      response ->
-                          response.groups().stream()
-                              .map(
-                                  one ->
-                                      new Count(
-                                          one.groupId(), one.errorCode(), one.members().size())));
+                  .thenApply(response ->
+                      response.groups().stream()
+                          .map(one ->
+                              new Count(one.groupId(), one.errorCode(), one.members().size())));
           case ListedGroups.SHARE ->
               reader
                   .askOne(
@@ -126,13 +119,10 @@ public final class MemberCounts {
                       ApiKeys.SHARE_GROUP_DESCRIBE,
                       new ShareGroupDescribeRequestData().setGroupIds(ids),
                       ShareGroupDescribeResponseData.class)
-                  .thenApply(
-                      response ->
-                          response.groups().stream()
-                              .map(
-                                  one ->
-                                      new Count(
-                                          one.groupId(), one.errorCode(), one.members().size())));
+                  .thenApply(response ->
+                      response.groups().stream()
+                          .map(one ->
+                              new Count(one.groupId(), one.errorCode(), one.members().size())));
           case "streams" ->
               reader
                   .askOne(
@@ -140,13 +130,10 @@ public final class MemberCounts {
                       ApiKeys.STREAMS_GROUP_DESCRIBE,
                       new StreamsGroupDescribeRequestData().setGroupIds(ids),
                       StreamsGroupDescribeResponseData.class)
-                  .thenApply(
-                      response ->
-                          response.groups().stream()
-                              .map(
-                                  one ->
-                                      new Count(
-                                          one.groupId(), one.errorCode(), one.members().size())));
+                  .thenApply(response ->
+                      response.groups().stream()
+                          .map(one ->
+                              new Count(one.groupId(), one.errorCode(), one.members().size())));
           default -> CompletableFuture.completedFuture(Stream.empty());
         };
     return counts.thenApply(Stream::toList).exceptionally(unreachable -> List.of());

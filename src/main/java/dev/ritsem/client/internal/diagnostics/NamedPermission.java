@@ -51,10 +51,8 @@ public enum NamedPermission {
     Stream<AclOperation> operations =
         this == ALTER ? Stream.of(operation, AclOperation.ALTER_CONFIGS) : Stream.of(operation);
     return operations
-        .map(
-            one ->
-                new AclBinding(
-                    pattern(name), new AccessControlEntry(principal, host, one, permission)))
+        .map(one ->
+            new AclBinding(pattern(name), new AccessControlEntry(principal, host, one, permission)))
         .toList();
   }
 

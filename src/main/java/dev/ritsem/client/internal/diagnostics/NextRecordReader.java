@@ -105,38 +105,34 @@ final class NextRecordReader {
     long now = clock.nanoTime();
     Map<Position, Known> kept = new HashMap<>();
     List<Position> searched = new ArrayList<>();
-    positions.forEach(
-        (position, end) -> {
-          Known found = before.get(position);
-          if (found != null) {
-            kept.put(position, found);
-          }
-          if (found == null || !found.isFresh(end, now)) {
-            searched.add(position);
-          }
-        });
+    positions.forEach((position, end) -> {
+      Known found = before.get(position);
+      if (found != null) {
+        kept.put(position, found);
+      }
+      if (found == null || !found.isFresh(end, now)) {
+        searched.add(position);
+      }
+    });
     // The order of equal ones stays.
     searched.sort(
-        Comparator.comparingLong(
-            position -> {
-              Known found = kept.get(position);
-              return found == null ? Long.MIN_VALUE : found.nanos() - now;
-            }));
+        Comparator.comparingLong(position -> {
+          Known found = kept.get(position);
+          return found == null ? Long.MIN_VALUE : found.nanos() - now;
+        }));
     return search(state, chosen(state, searched), kept)
-        .thenApply(
-            found -> {
-              found.forEach((position, unread) -> kept.put(position, new Known(unread, now)));
-              known = HashedCopy.of(kept);
-              Map<Position, NextRecord> valid = new HashMap<>();
-              positions.forEach(
-                  (position, end) -> {
-                    Known one = kept.get(position);
-                    if (one != null && one.isValid(end)) {
-                      valid.put(position, one.unread());
-                    }
-                  });
-              return valid;
-            });
+        .thenApply(found -> {
+          found.forEach((position, unread) -> kept.put(position, new Known(unread, now)));
+          known = HashedCopy.of(kept);
+          Map<Position, NextRecord> valid = new HashMap<>();
+          positions.forEach((position, end) -> {
+            Known one = kept.get(position);
+            if (one != null && one.isValid(end)) {
+              valid.put(position, one.unread());
+            }
+          });
+          return valid;
+        });
   }
 
   /**
@@ -173,20 +169,19 @@ final class NextRecordReader {
             state,
             positions.stream().map(Position::partition).collect(Collectors.toSet()),
             ClusterReader.START)
-        .thenCompose(
-            starts ->
-                inTurn(
-                    state,
-                    positions,
-                    position -> {
-                      turns.put(position.partition().topic(), lastTurn.incrementAndGet());
-                      Known found = before.get(position);
-                      long from =
-                          Math.max(
-                              found == null ? position.offset() : found.unread().offset(),
-                              starts.getOrDefault(position.partition(), 0L));
-                      return search(state, position, from, 0);
-                    }));
+        .thenCompose(starts ->
+            inTurn(
+                state,
+                positions,
+                position -> {
+                  turns.put(position.partition().topic(), lastTurn.incrementAndGet());
+                  Known found = before.get(position);
+                  long from =
+                      Math.max(
+                          found == null ? position.offset() : found.unread().offset(),
+                          starts.getOrDefault(position.partition(), 0L));
+                  return search(state, position, from, 0);
+                }));
   }
 
   /** One search at a time at each leader, because a batch comes whole, however large it is. */
@@ -202,14 +197,13 @@ final class NextRecordReader {
           leader,
           byLeader
               .getOrDefault(leader, CompletableFuture.completedFuture(new HashMap<>()))
-              .thenCompose(
-                  found ->
-                      clock.nanoTime() - begin > READING_NANOS_MAX
-                          ? CompletableFuture.completedFuture(found)
-                          : search
-                              .apply(position)
-                              .thenAccept(unread -> found.put(position, unread))
-                              .handle((done, failure) -> found)));
+              .thenCompose(found ->
+                  clock.nanoTime() - begin > READING_NANOS_MAX
+                      ? CompletableFuture.completedFuture(found)
+                      : search
+                          .apply(position)
+                          .thenAccept(unread -> found.put(position, unread))
+                          .handle((done, failure) -> found)));
     }
     return ClusterReader.merged(byLeader.values());
   }
@@ -217,17 +211,16 @@ final class NextRecordReader {
   private CompletionStage<NextRecord> search(
       ClusterState state, Position position, long offset, int step) {
     return fetch(state, position.partition(), offset, step, position.committedOnly())
-        .thenCompose(
-            found -> {
-              if (found.kind() == Kind.SEARCHING
-                  && found.offset() > offset
-                  && step + 1 < STEP_BYTES.size()) {
-                return search(state, position, found.offset(), step + 1);
-              }
-              return found.kind() == Kind.TRANSACTION
-                  ? waiting(state, position.partition(), found.offset())
-                  : CompletableFuture.completedFuture(found);
-            });
+        .thenCompose(found -> {
+          if (found.kind() == Kind.SEARCHING
+              && found.offset() > offset
+              && step + 1 < STEP_BYTES.size()) {
+            return search(state, position, found.offset(), step + 1);
+          }
+          return found.kind() == Kind.TRANSACTION
+              ? waiting(state, position.partition(), found.offset())
+              : CompletableFuture.completedFuture(found);
+        });
   }
 
   /** The open transaction's first record, which waits for its end as long as the group does. */

@@ -29,12 +29,11 @@ public final class NodeDrain {
   public CompletionStage<RemainingReplicas> moveReplicas(ClusterState state) {
     return mover
         .movingSince(state)
-        .thenCompose(
-            moving ->
-                reader
-                    .cordoned(state)
-                    .thenCompose(
-                        cordoned -> moveReplicas(new DrainPlan(state, node), moving, cordoned)));
+        .thenCompose(moving ->
+            reader
+                .cordoned(state)
+                .thenCompose(
+                    cordoned -> moveReplicas(new DrainPlan(state, node), moving, cordoned)));
   }
 
   private CompletionStage<RemainingReplicas> moveReplicas(
@@ -60,12 +59,11 @@ public final class NodeDrain {
   private CompletionStage<Integer> reorder(ClusterState state, List<Reassignment> planned) {
     return mover
         .movingSince(state)
-        .thenCompose(
-            moving -> {
-              // Reordering a partition during its reassignment would keep the outgoing replicas.
-              List<Reassignment> moves =
-                  planned.stream().filter(move -> !moving.contains(move.partition())).toList();
-              return mover.move(moves).thenApply(done -> moves.size());
-            });
+        .thenCompose(moving -> {
+          // Reordering a partition during its reassignment would keep the outgoing replicas.
+          List<Reassignment> moves =
+              planned.stream().filter(move -> !moving.contains(move.partition())).toList();
+          return mover.move(moves).thenApply(done -> moves.size());
+        });
   }
 }

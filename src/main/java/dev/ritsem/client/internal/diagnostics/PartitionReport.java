@@ -57,15 +57,14 @@ public record PartitionReport(
     Map<TopicPartition, SuspectLogs> suspects = SuspectLogs.of(state, directories);
     Map<TopicPartition, RemoteCopy> copies = directories.copies();
     return named(state, name, copies, suspects.keySet()).stream()
-        .map(
-            one ->
-                of(
-                    state,
-                    one.topic(),
-                    one.partition(),
-                    directories,
-                    suspects.get(one.id()),
-                    copies.get(one.id())))
+        .map(one ->
+            of(
+                state,
+                one.topic(),
+                one.partition(),
+                directories,
+                suspects.get(one.id()),
+                copies.get(one.id())))
         .toList();
   }
 
@@ -93,14 +92,13 @@ public record PartitionReport(
       Set<TopicPartition> suspects) {
     return state
         .partitions()
-        .filter(
-            one ->
-                // The name of each partition would be made only for the comparison.
-                (name.startsWith(one.topic().name()) && one.name().equals(name))
-                    || ((one.partition().isImpaired()
-                            || suspects.contains(one.id())
-                            || hasProblem(copies.get(one.id())))
-                        && (name.isEmpty() || one.topic().name().equals(name))))
+        .filter(one ->
+            // The name of each partition would be made only for the comparison.
+            (name.startsWith(one.topic().name()) && one.name().equals(name))
+                || ((one.partition().isImpaired()
+                        || suspects.contains(one.id())
+                        || hasProblem(copies.get(one.id())))
+                    && (name.isEmpty() || one.topic().name().equals(name))))
         .sorted(Comparator.comparing(one -> order(state, one)))
         .toList();
   }
@@ -126,27 +124,25 @@ public record PartitionReport(
     Map<Integer, Long> bytes = new TreeMap<>();
     directories
         .known()
-        .forEach(
-            directory -> {
-              Long size = directory.partitions().get(name);
-              if (size != null) {
-                bytes.put(directory.broker(), size);
-              }
-            });
+        .forEach(directory -> {
+          Long size = directory.partitions().get(name);
+          if (size != null) {
+            bytes.put(directory.broker(), size);
+          }
+        });
     List<Replica> replicas =
         partition.replicas().stream()
-            .map(
-                broker ->
-                    new Replica(
+            .map(broker ->
+                new Replica(
+                    broker,
+                    broker == partition.leader(),
+                    partition.isr().contains(broker),
+                    bytes.get(broker),
+                    withDefects(
+                        describe(state, partition, broker, bytes, directories),
+                        partition,
                         broker,
-                        broker == partition.leader(),
-                        partition.isr().contains(broker),
-                        bytes.get(broker),
-                        withDefects(
-                            describe(state, partition, broker, bytes, directories),
-                            partition,
-                            broker,
-                            suspect)))
+                        suspect)))
             .toList();
     return new PartitionReport(
         topic.name(),
@@ -236,11 +232,10 @@ public record PartitionReport(
       @Nullable SuspectLogs suspect) {
     List<String> causes =
         replicas.stream()
-            .filter(
-                one ->
-                    !one.inSync()
-                        || !partition.hasLeader()
-                        || (suspect != null && !suspect.defectsOf(one.broker()).isEmpty()))
+            .filter(one ->
+                !one.inSync()
+                    || !partition.hasLeader()
+                    || (suspect != null && !suspect.defectsOf(one.broker()).isEmpty()))
             .map(one -> "node %s %s".formatted(one.broker(), one.state()))
             .toList();
     String why = causes.isEmpty() ? "" : ": " + String.join("; ", causes);

@@ -38,26 +38,23 @@ public final class Quorum {
   public CompletionStage<List<Member>> members() {
     return cluster
         .quorum()
-        .thenApply(
-            response -> {
-              ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
-              List<Member> members = new ArrayList<>();
-              response.topics().stream()
-                  .flatMap(topic -> topic.partitions().stream())
-                  .forEach(
-                      quorum -> {
-                        long end = quorum.highWatermark();
-                        members.addAll(
-                            members(response, quorum.currentVoters().stream(), true, end));
-                        members.addAll(
-                            members(
-                                response,
-                                quorum.observers().stream().filter(Quorum::hasJournal),
-                                false,
-                                end));
-                      });
-              return members;
-            });
+        .thenApply(response -> {
+          ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
+          List<Member> members = new ArrayList<>();
+          response.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .forEach(quorum -> {
+                long end = quorum.highWatermark();
+                members.addAll(members(response, quorum.currentVoters().stream(), true, end));
+                members.addAll(
+                    members(
+                        response,
+                        quorum.observers().stream().filter(Quorum::hasJournal),
+                        false,
+                        end));
+              });
+          return members;
+        });
   }
 
   /** Where the voters listen for other nodes, as {@code host:port}. */
@@ -69,11 +66,8 @@ public final class Quorum {
 
   private static Stream<String> addressesOf(DescribeQuorumResponseData.Node node) {
     return node.listeners().stream()
-        .map(
-            one ->
-                (one.host().contains(":") ? "[" + one.host() + "]" : one.host())
-                    + ":"
-                    + one.port());
+        .map(one ->
+            (one.host().contains(":") ? "[" + one.host() + "]" : one.host()) + ":" + one.port());
   }
 
   private static boolean hasJournal(ReplicaState observer) {
@@ -83,18 +77,17 @@ public final class Quorum {
   private static List<Member> members(
       DescribeQuorumResponseData response, Stream<ReplicaState> replicas, boolean voter, long end) {
     return replicas
-        .map(
-            one ->
-                new Member(
-                    one.replicaId(),
-                    voter,
-                    Math.max(0, end - one.logEndOffset()),
-                    one.replicaDirectoryId().toString(),
-                    response.nodes().stream()
-                        .filter(node -> node.nodeId() == one.replicaId())
-                        .flatMap(Quorum::addressesOf)
-                        .findFirst()
-                        .orElse("")))
+        .map(one ->
+            new Member(
+                one.replicaId(),
+                voter,
+                Math.max(0, end - one.logEndOffset()),
+                one.replicaDirectoryId().toString(),
+                response.nodes().stream()
+                    .filter(node -> node.nodeId() == one.replicaId())
+                    .flatMap(Quorum::addressesOf)
+                    .findFirst()
+                    .orElse("")))
         .sorted(Comparator.comparingInt(Member::id))
         .toList();
   }

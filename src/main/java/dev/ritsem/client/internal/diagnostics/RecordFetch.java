@@ -39,13 +39,12 @@ public final class RecordFetch {
       Function<FetchedBatches, T> look) {
     PeakMemory memory = reader.newPeakMemory();
     return read(reader, source, offset, maxBytes, isolation, memory)
-        .thenApply(
-            fetched -> {
-              for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
-                memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
-              }
-              return look.apply(fetched);
-            })
+        .thenApply(fetched -> {
+          for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
+            memory.hold(PeakMemory.Buffer.INFLATED, Compression.inflatedAtOnce(batch));
+          }
+          return look.apply(fetched);
+        })
         .whenComplete((result, failure) -> memory.close());
   }
 

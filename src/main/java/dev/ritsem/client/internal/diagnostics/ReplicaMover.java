@@ -84,23 +84,21 @@ public final class ReplicaMover {
             ApiKeys.LIST_PARTITION_REASSIGNMENTS,
             new ListPartitionReassignmentsRequestData().setTopics(null).setTimeoutMs(MOVE_MS),
             ListPartitionReassignmentsResponseData.class)
-        .thenApply(
-            response -> {
-              ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
-              List<OngoingReassignment> moves = new ArrayList<>();
-              for (OngoingTopicReassignment topic : response.topics()) {
-                topic
-                    .partitions()
-                    .forEach(
-                        one ->
-                            moves.add(
-                                new OngoingReassignment(
-                                    new TopicPartition(topic.name(), one.partitionIndex()),
-                                    without(one.replicas(), one.addingReplicas()),
-                                    without(one.replicas(), one.removingReplicas()))));
-              }
-              return moves;
-            });
+        .thenApply(response -> {
+          ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
+          List<OngoingReassignment> moves = new ArrayList<>();
+          for (OngoingTopicReassignment topic : response.topics()) {
+            topic
+                .partitions()
+                .forEach(one ->
+                    moves.add(
+                        new OngoingReassignment(
+                            new TopicPartition(topic.name(), one.partitionIndex()),
+                            without(one.replicas(), one.addingReplicas()),
+                            without(one.replicas(), one.removingReplicas()))));
+          }
+          return moves;
+        });
   }
 
   private static List<Integer> without(List<Integer> all, List<Integer> some) {
@@ -113,9 +111,8 @@ public final class ReplicaMover {
       return CompletableFuture.completedFuture(null);
     }
     return assign(moves)
-        .thenCompose(
-            refused ->
-                elect(ElectionType.PREFERRED, moves.stream().map(Reassignment::partition).toList()))
+        .thenCompose(refused ->
+            elect(ElectionType.PREFERRED, moves.stream().map(Reassignment::partition).toList()))
         .thenApply(elected -> null);
   }
 
@@ -145,41 +142,38 @@ public final class ReplicaMover {
     AlterPartitionReassignmentsRequestData request =
         new AlterPartitionReassignmentsRequestData().setTimeoutMs(MOVE_MS);
     byTopic(partitions)
-        .forEach(
-            (topic, own) ->
-                request
-                    .topics()
-                    .add(
-                        new ReassignableTopic()
-                            .setName(topic)
-                            .setPartitions(
-                                own.stream()
-                                    .map(
-                                        one ->
-                                            new ReassignablePartition()
-                                                .setPartitionIndex(one.partition())
-                                                .setReplicas(replicas.apply(one)))
-                                    .toList())));
+        .forEach((topic, own) ->
+            request
+                .topics()
+                .add(
+                    new ReassignableTopic()
+                        .setName(topic)
+                        .setPartitions(
+                            own.stream()
+                                .map(one ->
+                                    new ReassignablePartition()
+                                        .setPartitionIndex(one.partition())
+                                        .setReplicas(replicas.apply(one)))
+                                .toList())));
     return cluster
         .askAny(
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
             request,
             AlterPartitionReassignmentsResponseData.class)
-        .thenApply(
-            response -> {
-              ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
-              Map<TopicPartition, String> refused = new HashMap<>();
-              for (var topic : response.responses()) {
-                for (var one : topic.partitions()) {
-                  addIfFailed(
-                      refused,
-                      new TopicPartition(topic.name(), one.partitionIndex()),
-                      one.errorCode(),
-                      one.errorMessage());
-                }
-              }
-              return refused;
-            });
+        .thenApply(response -> {
+          ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
+          Map<TopicPartition, String> refused = new HashMap<>();
+          for (var topic : response.responses()) {
+            for (var one : topic.partitions()) {
+              addIfFailed(
+                  refused,
+                  new TopicPartition(topic.name(), one.partitionIndex()),
+                  one.errorCode(),
+                  one.errorMessage());
+            }
+          }
+          return refused;
+        });
   }
 
   /**
@@ -208,23 +202,22 @@ public final class ReplicaMover {
                 .setTimeoutMs(MOVE_MS)
                 .setTopicPartitions(wanted),
             ElectLeadersResponseData.class)
-        .thenApply(
-            response -> {
-              ClusterReader.throwIfFailed(response.errorCode(), null);
-              Set<TopicPartition> elected = new HashSet<>();
-              Map<TopicPartition, String> refused = new HashMap<>();
-              for (var topic : response.replicaElectionResults()) {
-                for (var one : topic.partitionResult()) {
-                  TopicPartition id = new TopicPartition(topic.topic(), one.partitionId());
-                  if (one.errorCode() == ErrorCode.NONE.code()) {
-                    elected.add(id);
-                  } else if (one.errorCode() != Errors.ELECTION_NOT_NEEDED.code()) {
-                    addIfFailed(refused, id, one.errorCode(), one.errorMessage());
-                  }
-                }
+        .thenApply(response -> {
+          ClusterReader.throwIfFailed(response.errorCode(), null);
+          Set<TopicPartition> elected = new HashSet<>();
+          Map<TopicPartition, String> refused = new HashMap<>();
+          for (var topic : response.replicaElectionResults()) {
+            for (var one : topic.partitionResult()) {
+              TopicPartition id = new TopicPartition(topic.topic(), one.partitionId());
+              if (one.errorCode() == ErrorCode.NONE.code()) {
+                elected.add(id);
+              } else if (one.errorCode() != Errors.ELECTION_NOT_NEEDED.code()) {
+                addIfFailed(refused, id, one.errorCode(), one.errorMessage());
               }
-              return new ElectionResult(elected, refused);
-            });
+            }
+          }
+          return new ElectionResult(elected, refused);
+        });
   }
 
   /**
@@ -236,12 +229,11 @@ public final class ReplicaMover {
       int broker, String path, Collection<TopicPartition> partitions) {
     AlterReplicaLogDirTopicCollection topics = new AlterReplicaLogDirTopicCollection();
     byTopic(partitions)
-        .forEach(
-            (topic, own) ->
-                topics.add(
-                    new AlterReplicaLogDirTopic()
-                        .setName(topic)
-                        .setPartitions(own.stream().map(TopicPartition::partition).toList())));
+        .forEach((topic, own) ->
+            topics.add(
+                new AlterReplicaLogDirTopic()
+                    .setName(topic)
+                    .setPartitions(own.stream().map(TopicPartition::partition).toList())));
     AlterReplicaLogDirCollection directories = new AlterReplicaLogDirCollection();
     directories.add(new AlterReplicaLogDir().setPath(path).setTopics(topics));
     return cluster
@@ -250,20 +242,19 @@ public final class ReplicaMover {
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
             new AlterReplicaLogDirsRequestData().setDirs(directories),
             AlterReplicaLogDirsResponseData.class)
-        .thenApply(
-            response -> {
-              Map<TopicPartition, String> refused = new HashMap<>();
-              for (var topic : response.results()) {
-                for (var one : topic.partitions()) {
-                  addIfFailed(
-                      refused,
-                      new TopicPartition(topic.topicName(), one.partitionIndex()),
-                      one.errorCode(),
-                      null);
-                }
-              }
-              return refused;
-            });
+        .thenApply(response -> {
+          Map<TopicPartition, String> refused = new HashMap<>();
+          for (var topic : response.results()) {
+            for (var one : topic.partitions()) {
+              addIfFailed(
+                  refused,
+                  new TopicPartition(topic.topicName(), one.partitionIndex()),
+                  one.errorCode(),
+                  null);
+            }
+          }
+          return refused;
+        });
   }
 
   private static Map<String, List<TopicPartition>> byTopic(Collection<TopicPartition> partitions) {

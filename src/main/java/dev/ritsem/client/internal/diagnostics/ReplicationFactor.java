@@ -52,19 +52,18 @@ public final class ReplicationFactor {
       placed.put(partition, placement.add(ids));
     }
     List<Reassignment> after = new ArrayList<>();
-    placed.forEach(
-        (partition, planned) -> {
-          if (planned.size() != replicas) {
-            int leader = Objects.requireNonNullElse(partition.leader(), Node.noNode()).id();
-            if (!placement.resize(planned, ids(partition.isr()), leader, replicas)) {
-              throw new InvalidReplicationFactorException(
-                  "%s replicas require as many brokers; running brokers: %s"
-                      .formatted(replicas, nodes.size()));
-            }
-            after.add(
-                new Reassignment(new TopicPartition(topic, partition.partition()), planned.ids()));
-          }
-        });
+    placed.forEach((partition, planned) -> {
+      if (planned.size() != replicas) {
+        int leader = Objects.requireNonNullElse(partition.leader(), Node.noNode()).id();
+        if (!placement.resize(planned, ids(partition.isr()), leader, replicas)) {
+          throw new InvalidReplicationFactorException(
+              "%s replicas require as many brokers; running brokers: %s"
+                  .formatted(replicas, nodes.size()));
+        }
+        after.add(
+            new Reassignment(new TopicPartition(topic, partition.partition()), planned.ids()));
+      }
+    });
     return after;
   }
 

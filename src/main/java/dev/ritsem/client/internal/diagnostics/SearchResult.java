@@ -20,10 +20,9 @@ public record SearchResult(String kind, String name) {
             state.topics().keySet().stream().map(name -> new SearchResult("topic", name)),
             groups.stream().map(name -> new SearchResult("group", name)),
             state.brokers().values().stream()
-                .map(
-                    one ->
-                        new SearchResult(
-                            "node", "%s %s:%s".formatted(one.id(), one.host(), one.port()))))
+                .map(one ->
+                    new SearchResult(
+                        "node", "%s %s:%s".formatted(one.id(), one.host(), one.port()))))
         .flatMap(hits -> hits)
         .filter(hit -> wanted.isIn(hit.name()))
         .sorted(

@@ -31,19 +31,16 @@ final class SharedListing {
    * @param turns of the caller; test the groups
    */
   CompletionStage<Names> names(Predicate<String> wanted, Executor turns) {
-    return newest.during(
-        () ->
-            listings
-                .runAfresh(reader, this::list)
-                .thenApplyAsync(
-                    ended ->
-                        newest
-                            .get()
-                            .allOrNone(
-                                wanted,
-                                GroupReader::bytesOfName,
-                                OperationLimit.LISTED_NAMES.bytes()),
-                    turns));
+    return newest.during(() ->
+        listings
+            .runAfresh(reader, this::list)
+            .thenApplyAsync(
+                ended ->
+                    newest
+                        .get()
+                        .allOrNone(
+                            wanted, GroupReader::bytesOfName, OperationLimit.LISTED_NAMES.bytes()),
+                turns));
   }
 
   private CompletionStage<Void> list() {

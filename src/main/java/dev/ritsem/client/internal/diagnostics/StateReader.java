@@ -57,12 +57,11 @@ final class StateReader {
         reader
             .quorum()
             .thenApply(response -> new Voters(VoterHealth.voters(response), null, true))
-            .exceptionally(
-                failure ->
-                    new Voters(
-                        List.of(),
-                        ClusterReader.reason(failure),
-                        CompletionCause.of(failure) instanceof AuthorizationException));
+            .exceptionally(failure ->
+                new Voters(
+                    List.of(),
+                    ClusterReader.reason(failure),
+                    CompletionCause.of(failure) instanceof AuthorizationException));
     CompletionStage<SortedMap<String, Topic>> topics =
         metadata.thenCombine(minimums, StateReader::topics);
     return cluster.thenCompose(
@@ -75,13 +74,12 @@ final class StateReader {
         .queries()
         .cluster()
         .metadata(names)
-        .thenApply(
-            metadata -> {
-              SortedMap<String, Topic> topics = topics(metadata, Map.of());
-              topics.values().removeIf(topic -> topic.partitions().isEmpty());
-              return new ClusterState(
-                  "", ClusterState.NONE, new TreeMap<>(), topics, List.of(), List.of());
-            });
+        .thenApply(metadata -> {
+          SortedMap<String, Topic> topics = topics(metadata, Map.of());
+          topics.values().removeIf(topic -> topic.partitions().isEmpty());
+          return new ClusterState(
+              "", ClusterState.NONE, new TreeMap<>(), topics, List.of(), List.of());
+        });
   }
 
   /**
@@ -134,14 +132,13 @@ final class StateReader {
               hasSeveralReplicas(topic) ? configs.get(MIN_ISR) : Integer.valueOf(1),
               configs.getOrDefault(MIN_RACKS, 1),
               topic.partitions().stream()
-                  .map(
-                      one ->
-                          new Partition(
-                              one.partitionIndex(),
-                              one.leaderId(),
-                              one.replicaNodes(),
-                              one.isrNodes(),
-                              one.offlineReplicas()))
+                  .map(one ->
+                      new Partition(
+                          one.partitionIndex(),
+                          one.leaderId(),
+                          one.replicaNodes(),
+                          one.isrNodes(),
+                          one.offlineReplicas()))
                   .sorted(Comparator.comparingInt(Partition::index))
                   .toList()));
     }
@@ -168,19 +165,17 @@ final class StateReader {
             ApiKeys.DESCRIBE_CONFIGS,
             ConfigRequests.describe(ConfigResource.Type.TOPIC, resources, MINIMUMS),
             DescribeConfigsResponseData.class)
-        .thenApply(
-            response -> {
-              Map<String, Map<String, Integer>> found = new HashMap<>();
-              for (var result : response.results()) {
-                result.configs().stream()
-                    .filter(entry -> MINIMUMS.contains(entry.name()))
-                    .forEach(
-                        entry ->
-                            found
-                                .computeIfAbsent(result.resourceName(), topic -> new HashMap<>())
-                                .put(entry.name(), Integer.parseInt(entry.value())));
-              }
-              return found;
-            });
+        .thenApply(response -> {
+          Map<String, Map<String, Integer>> found = new HashMap<>();
+          for (var result : response.results()) {
+            result.configs().stream()
+                .filter(entry -> MINIMUMS.contains(entry.name()))
+                .forEach(entry ->
+                    found
+                        .computeIfAbsent(result.resourceName(), topic -> new HashMap<>())
+                        .put(entry.name(), Integer.parseInt(entry.value())));
+          }
+          return found;
+        });
   }
 }

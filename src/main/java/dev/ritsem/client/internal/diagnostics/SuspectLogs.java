@@ -83,10 +83,8 @@ public final class SuspectLogs {
     return difference == null || difference.outvoted() != outvoted
         ? List.of()
         : difference.differing().stream()
-            .map(
-                node ->
-                    "node %s differs within %s"
-                        .formatted(node, offsets(List.of(difference.offsets()))))
+            .map(node ->
+                "node %s differs within %s".formatted(node, offsets(List.of(difference.offsets()))))
             .toList();
   }
 

@@ -29,13 +29,12 @@ public record TopicRates(
     long time = clock.nanoTime();
     double seconds = (time - nanos) / (double) TimeUnit.SECONDS.toNanos(1);
     Map<String, Double> rates = new HashMap<>();
-    now.forEach(
-        (partition, end) -> {
-          Long before = ends.get(partition);
-          if (before != null && seconds > 0) {
-            rates.merge(partition.topic(), Math.max(0, end - before) / seconds, Double::sum);
-          }
-        });
+    now.forEach((partition, end) -> {
+      Long before = ends.get(partition);
+      if (before != null && seconds > 0) {
+        rates.merge(partition.topic(), Math.max(0, end - before) / seconds, Double::sum);
+      }
+    });
     Set<String> unknown = silent(state, now);
     rates.keySet().removeAll(unknown);
     // Idle topics are the same objects in all readings, which the heap keeps for long.
@@ -53,9 +52,8 @@ public record TopicRates(
       return Set.of();
     }
     return led.stream()
-        .filter(
-            one ->
-                !now.containsKey(new TopicPartition(one.topic().name(), one.partition().index())))
+        .filter(one ->
+            !now.containsKey(new TopicPartition(one.topic().name(), one.partition().index())))
         .map(one -> one.topic().name())
         .collect(Collectors.toSet());
   }

@@ -26,16 +26,15 @@ final class VoterHealth {
     List<Voter> voters = new ArrayList<>();
     response.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
-        .forEach(
-            quorum -> {
-              quorum
-                  .currentVoters()
-                  .forEach(one -> voters.add(new Voter(one.replicaId(), isCurrent(one, quorum))));
-              // The response has the addresses of voters only.
-              quorum.observers().stream()
-                  .filter(one -> response.nodes().find(one.replicaId()) != null)
-                  .forEach(one -> voters.add(new Voter(one.replicaId(), /* current= */ false)));
-            });
+        .forEach(quorum -> {
+          quorum
+              .currentVoters()
+              .forEach(one -> voters.add(new Voter(one.replicaId(), isCurrent(one, quorum))));
+          // The response has the addresses of voters only.
+          quorum.observers().stream()
+              .filter(one -> response.nodes().find(one.replicaId()) != null)
+              .forEach(one -> voters.add(new Voter(one.replicaId(), /* current= */ false)));
+        });
     return voters;
   }
 

@@ -167,12 +167,11 @@ final class ConsumerGroupMembership implements GroupIdentity {
 
   private static List<TopicPartitions> wire(Map<Uuid, Set<Integer>> owned) {
     List<TopicPartitions> topics = new ArrayList<>();
-    owned.forEach(
-        (id, partitions) ->
-            topics.add(
-                new TopicPartitions()
-                    .setTopicId(id)
-                    .setPartitions(partitions.stream().sorted().toList())));
+    owned.forEach((id, partitions) ->
+        topics.add(
+            new TopicPartitions()
+                .setTopicId(id)
+                .setPartitions(partitions.stream().sorted().toList())));
     return topics;
   }
 
@@ -181,10 +180,9 @@ final class ConsumerGroupMembership implements GroupIdentity {
     Map<Uuid, Set<Integer>> read = new HashMap<>();
     assignment
         .topicPartitions()
-        .forEach(
-            topic ->
-                read.computeIfAbsent(topic.topicId(), id -> new HashSet<>())
-                    .addAll(topic.partitions()));
+        .forEach(topic ->
+            read.computeIfAbsent(topic.topicId(), id -> new HashSet<>())
+                .addAll(topic.partitions()));
     return read;
   }
 

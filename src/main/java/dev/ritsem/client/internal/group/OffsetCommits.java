@@ -145,11 +145,10 @@ final class OffsetCommits {
     Map<String, AssignedPartition> requested = new HashMap<>();
     call.offsets()
         .keySet()
-        .forEach(
-            partition -> {
-              requested.put(key(partition.topicId.toString(), partition), partition);
-              requested.put(key(partition.partition().topic(), partition), partition);
-            });
+        .forEach(partition -> {
+          requested.put(key(partition.topicId.toString(), partition), partition);
+          requested.put(key(partition.partition().topic(), partition), partition);
+        });
     ErrorCode worst = ErrorCode.NONE;
     for (var topic : response.topics()) {
       String name = topic.name().isEmpty() ? topic.topicId().toString() : topic.name();

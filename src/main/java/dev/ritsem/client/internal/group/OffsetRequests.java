@@ -25,19 +25,17 @@ final class OffsetRequests {
 
   OffsetCommitRequestData commit(Map<AssignedPartition, Long> offsets) {
     Map<String, OffsetCommitRequestTopic> topics = new LinkedHashMap<>();
-    offsets.forEach(
-        (partition, offset) ->
-            topics
-                .computeIfAbsent(
-                    partition.partition().topic(),
-                    name ->
-                        new OffsetCommitRequestTopic().setName(name).setTopicId(partition.topicId))
-                .partitions()
-                .add(
-                    new OffsetCommitRequestPartition()
-                        .setPartitionIndex(partition.partition().partition())
-                        .setCommittedOffset(offset)
-                        .setCommittedMetadata("")));
+    offsets.forEach((partition, offset) ->
+        topics
+            .computeIfAbsent(
+                partition.partition().topic(),
+                name -> new OffsetCommitRequestTopic().setName(name).setTopicId(partition.topicId))
+            .partitions()
+            .add(
+                new OffsetCommitRequestPartition()
+                    .setPartitionIndex(partition.partition().partition())
+                    .setCommittedOffset(offset)
+                    .setCommittedMetadata("")));
     return new OffsetCommitRequestData()
         .setGroupId(limits.groupId())
         .setMemberId(Objects.requireNonNullElse(identity.memberId(), ""))
@@ -48,18 +46,17 @@ final class OffsetRequests {
 
   OffsetFetchRequestData fetch(Collection<AssignedPartition> partitions) {
     Map<String, OffsetFetchRequestTopics> topics = new LinkedHashMap<>();
-    partitions.forEach(
-        partition ->
-            topics
-                .computeIfAbsent(
-                    partition.partition().topic(),
-                    name ->
-                        new OffsetFetchRequestTopics()
-                            .setName(name)
-                            .setTopicId(partition.topicId)
-                            .setPartitionIndexes(new ArrayList<>()))
-                .partitionIndexes()
-                .add(partition.partition().partition()));
+    partitions.forEach(partition ->
+        topics
+            .computeIfAbsent(
+                partition.partition().topic(),
+                name ->
+                    new OffsetFetchRequestTopics()
+                        .setName(name)
+                        .setTopicId(partition.topicId)
+                        .setPartitionIndexes(new ArrayList<>()))
+            .partitionIndexes()
+            .add(partition.partition().partition()));
     return new OffsetFetchRequestData()
         .setRequireStable(true)
         .setGroups(

@@ -55,11 +55,10 @@ final class OwnedPartitions {
     Map<Uuid, Set<Integer>> report = new HashMap<>();
     owned
         .values()
-        .forEach(
-            partition ->
-                report
-                    .computeIfAbsent(partition.topicId, id -> new HashSet<>())
-                    .add(partition.partition().partition()));
+        .forEach(partition ->
+            report
+                .computeIfAbsent(partition.topicId, id -> new HashSet<>())
+                .add(partition.partition().partition()));
     return report;
   }
 
@@ -219,11 +218,10 @@ final class OwnedPartitions {
   void lose() {
     owned
         .values()
-        .forEach(
-            partition -> {
-              revoke(partition);
-              fetch.unassign(partition.partition());
-            });
+        .forEach(partition -> {
+          revoke(partition);
+          fetch.unassign(partition.partition());
+        });
     owned.clear();
     reconciled = false;
   }

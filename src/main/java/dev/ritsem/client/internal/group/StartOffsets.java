@@ -97,23 +97,21 @@ final class StartOffsets {
     Map<TopicPartition, Long> found = new HashMap<>();
     group
         .topics()
-        .forEach(
-            topic -> {
-              String name =
-                  topic.name().isEmpty()
-                      ? fetch.metadata().current().name(topic.topicId())
-                      : topic.name();
-              topic
-                  .partitions()
-                  .forEach(
-                      partition -> {
-                        if (name != null && partition.errorCode() == ErrorCode.NONE.code()) {
-                          found.put(
-                              new TopicPartition(name, partition.partitionIndex()),
-                              partition.committedOffset());
-                        }
-                      });
-            });
+        .forEach(topic -> {
+          String name =
+              topic.name().isEmpty()
+                  ? fetch.metadata().current().name(topic.topicId())
+                  : topic.name();
+          topic
+              .partitions()
+              .forEach(partition -> {
+                if (name != null && partition.errorCode() == ErrorCode.NONE.code()) {
+                  found.put(
+                      new TopicPartition(name, partition.partitionIndex()),
+                      partition.committedOffset());
+                }
+              });
+        });
     for (AssignedPartition partition : call.partitions()) {
       Long offset = found.get(partition.partition());
       if (partition.phase() != AssignedPartition.Phase.STARTING) {

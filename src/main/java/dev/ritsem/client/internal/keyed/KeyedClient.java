@@ -87,10 +87,8 @@ public final class KeyedClient {
     this.ended =
         shell
             .ended()
-            .whenComplete(
-                (done, failure) ->
-                    calls.end(
-                        failure == null ? KeyedCore.closed() : new AbortedException(failure)));
+            .whenComplete((done, failure) ->
+                calls.end(failure == null ? KeyedCore.closed() : new AbortedException(failure)));
   }
 
   public CompletionStage<Appended> append(byte[] key, long expected, List<Entry<byte[]>> entries) {
@@ -142,14 +140,13 @@ public final class KeyedClient {
     Callbacks.logFailure(
         calls
             .ask(call)
-            .handle(
-                (result, failure) -> {
-                  bytesInUse.addAndGet(-bytes);
-                  return failure == null
-                      ? outcome.complete(result)
-                      : outcome.completeExceptionally(
-                          new CompletionException(toFailure.apply(CompletionCause.of(failure))));
-                }));
+            .handle((result, failure) -> {
+              bytesInUse.addAndGet(-bytes);
+              return failure == null
+                  ? outcome.complete(result)
+                  : outcome.completeExceptionally(
+                      new CompletionException(toFailure.apply(CompletionCause.of(failure))));
+            }));
     return outcome;
   }
 

@@ -247,12 +247,11 @@ final class KeyedCore implements ClientCore {
         batches.computeIfAbsent(leader, unused -> new ArrayDeque<>()).add(partition);
       }
     }
-    batches.forEach(
-        (leader, ready) -> {
-          while (!ready.isEmpty()) {
-            out.accept(produce(known, leader, ready));
-          }
-        });
+    batches.forEach((leader, ready) -> {
+      while (!ready.isEmpty()) {
+        out.accept(produce(known, leader, ready));
+      }
+    });
   }
 
   private OutgoingRequest produce(

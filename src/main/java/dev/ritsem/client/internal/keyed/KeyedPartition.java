@@ -200,11 +200,10 @@ final class KeyedPartition {
     NavigableMap<Integer, String> reasons = new TreeMap<>();
     response
         .recordErrors()
-        .forEach(
-            record ->
-                reasons.put(
-                    record.batchIndex(),
-                    Objects.requireNonNullElse(record.batchIndexErrorMessage(), error.message())));
+        .forEach(record ->
+            reasons.put(
+                record.batchIndex(),
+                Objects.requireNonNullElse(record.batchIndexErrorMessage(), error.message())));
     List<ConditionalAppend> batch = endBatch();
     Deque<ConditionalAppend> remaining = new ArrayDeque<>();
     int index = 0;

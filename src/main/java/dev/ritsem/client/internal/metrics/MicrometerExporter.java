@@ -53,11 +53,10 @@ public final class MicrometerExporter implements MeterExporter {
             .scheduler()
             .scheduleWithFixedDelay(
                 EXPIRY_INTERVAL, EXPIRY_INTERVAL, exporter::expire, system.dispatcher());
-    system.registerOnTermination(
-        () -> {
-          expiry.cancel();
-          exporter.removeUnusedSince(Long.MAX_VALUE);
-        });
+    system.registerOnTermination(() -> {
+      expiry.cancel();
+      exporter.removeUnusedSince(Long.MAX_VALUE);
+    });
   }
 
   @Override

@@ -12,12 +12,11 @@ public final class RetiredCounters {
     MetricSample last = new MetricSample("", "");
     reporter.accept(last);
     last.values()
-        .forEach(
-            (key, value) -> {
-              if (key.metric().kind() == StreamMetric.Kind.COUNTER) {
-                totals.merge(key.metric(), value, Long::sum);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.metric().kind() == StreamMetric.Kind.COUNTER) {
+            totals.merge(key.metric(), value, Long::sum);
+          }
+        });
   }
 
   public void report(MetricSample sample) {

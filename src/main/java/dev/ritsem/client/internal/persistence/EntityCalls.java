@@ -44,25 +44,22 @@ final class EntityCalls {
         before == null ? completedFuture(Done.getInstance()) : before.last();
     return toScala(
         turn.thenCompose(done -> call.get())
-            .whenComplete(
-                (result, failure) -> {
-                  entities.computeIfPresent(
-                      persistenceId,
-                      (id, open) ->
-                          open.count() == 1 ? null : new Open(open.count() - 1, open.last()));
-                  ended.complete(Done.getInstance());
-                }));
+            .whenComplete((result, failure) -> {
+              entities.computeIfPresent(
+                  persistenceId,
+                  (id, open) -> open.count() == 1 ? null : new Open(open.count() - 1, open.last()));
+              ended.complete(Done.getInstance());
+            }));
   }
 
   /** Converts a stage, so that Akka reports the cause of a failure and not its wrapper. */
   static <R> Future<R> toScala(CompletionStage<R> stage) {
     Promise<R> promise = Futures.promise();
     Callbacks.logFailure(
-        stage.handle(
-            (result, failure) ->
-                failure == null
-                    ? promise.success(result)
-                    : promise.failure(CompletionCause.of(failure))));
+        stage.handle((result, failure) ->
+            failure == null
+                ? promise.success(result)
+                : promise.failure(CompletionCause.of(failure))));
     return promise.future();
   }
 }

@@ -64,18 +64,16 @@ public final class EntityImport implements AutoCloseable {
   public CompletionStage<Long> copy(String id) {
     return probe
         .apply(id)
-        .thenCompose(
-            found ->
-                importedSoFar(id, found.highestSequenceNr())
-                    .thenCompose(last -> copyUnlessErased(id, last, found))
-                    .thenApply(done -> found.highestSequenceNr()))
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = CompletionCause.of(failure);
-              return failedFuture(
-                  new IllegalStateException(
-                      "Cannot import %s: %s".formatted(id, cause.getMessage()), cause));
-            });
+        .thenCompose(found ->
+            importedSoFar(id, found.highestSequenceNr())
+                .thenCompose(last -> copyUnlessErased(id, last, found))
+                .thenApply(done -> found.highestSequenceNr()))
+        .exceptionallyCompose(failure -> {
+          Throwable cause = CompletionCause.of(failure);
+          return failedFuture(
+              new IllegalStateException(
+                  "Cannot import %s: %s".formatted(id, cause.getMessage()), cause));
+        });
   }
 
   /** The snapshot comes first, so that an interrupted import never looks like an erased entity. */
@@ -88,32 +86,27 @@ public final class EntityImport implements AutoCloseable {
                 erasedTo > 0
                     && erasedTo == found.highestSequenceNr()
                     && catalog.snapshots().isEmpty())
-        .thenCompose(
-            isErased ->
-                isErased
-                    ? completedFuture(Done.getInstance())
-                    : copySnapshot(id, found.snapshot())
-                        .thenCompose(done -> copyEvents(id, last, found.highestSequenceNr())));
+        .thenCompose(isErased ->
+            isErased
+                ? completedFuture(Done.getInstance())
+                : copySnapshot(id, found.snapshot())
+                    .thenCompose(done -> copyEvents(id, last, found.highestSequenceNr())));
   }
 
   private CompletionStage<Long> importedSoFar(String id, long highest) {
     return journal
         .highestSequenceNr(id)
-        .thenCompose(
-            last ->
-                journal
-                    .events(id, last, last)
-                    .runWith(Sink.seq(), system)
-                    .thenApply(
-                        newest -> {
-                          if (last > highest
-                              || newest.stream()
-                                  .anyMatch(event -> !event.writerUuid().equals(WRITER))) {
-                            throw new IllegalStateException(
-                                "Ritsem's journal has other events of it");
-                          }
-                          return last;
-                        }));
+        .thenCompose(last ->
+            journal
+                .events(id, last, last)
+                .runWith(Sink.seq(), system)
+                .thenApply(newest -> {
+                  if (last > highest
+                      || newest.stream().anyMatch(event -> !event.writerUuid().equals(WRITER))) {
+                    throw new IllegalStateException("Ritsem's journal has other events of it");
+                  }
+                  return last;
+                }));
   }
 
   private CompletionStage<Done> copyEvents(String id, long imported, long highest) {
@@ -131,14 +124,13 @@ public final class EntityImport implements AutoCloseable {
             })
         .runFoldAsync(
             imported, (last, events) -> append(id, last, last == imported, events), system)
-        .thenCompose(
-            last -> {
-              if (last != imported && last < highest) {
-                throw new IllegalStateException(
-                    "the query ends at event %s of %s".formatted(last, highest));
-              }
-              return skipDeleted(id, last, highest);
-            });
+        .thenCompose(last -> {
+          if (last != imported && last < highest) {
+            throw new IllegalStateException(
+                "the query ends at event %s of %s".formatted(last, highest));
+          }
+          return skipDeleted(id, last, highest);
+        });
   }
 
   private Event convert(EventEnvelope envelope) {
@@ -179,13 +171,12 @@ public final class EntityImport implements AutoCloseable {
     return source
         .currentEventsByPersistenceId(id, 1, deletedTo)
         .runWith(Sink.headOption(), system)
-        .thenCompose(
-            remaining ->
-                remaining.isEmpty()
-                    ? journal.skipTo(id, last, deletedTo)
-                    : failedFuture(
-                        new IllegalStateException(
-                            "the query lacks events %s to %s".formatted(last + 1, deletedTo))));
+        .thenCompose(remaining ->
+            remaining.isEmpty()
+                ? journal.skipTo(id, last, deletedTo)
+                : failedFuture(
+                    new IllegalStateException(
+                        "the query lacks events %s to %s".formatted(last + 1, deletedTo))));
   }
 
   private CompletionStage<?> copySnapshot(String id, Optional<SnapshotOffer> offer) {

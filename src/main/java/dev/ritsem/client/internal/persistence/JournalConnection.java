@@ -116,10 +116,8 @@ final class JournalConnection {
   Source<PersistentRepr, NotUsed> events(String persistenceId, long from, long to) {
     return Source.lazyCompletionStage(this::ready)
         .flatMapConcat(count -> events.read(persistenceId, from, to))
-        .map(
-            stored ->
-                format.event(
-                    persistenceId, stored.timestampMs(), stored.value(), stored.headers()));
+        .map(stored ->
+            format.event(persistenceId, stored.timestampMs(), stored.value(), stored.headers()));
   }
 
   /**
@@ -146,17 +144,15 @@ final class JournalConnection {
           }
         };
     return events(persistenceId, from, to)
-        .map(
-            event -> {
-              expect.accept(event.sequenceNr());
-              return event;
-            })
+        .map(event -> {
+          expect.accept(event.sequenceNr());
+          return event;
+        })
         .concatLazy(
-            Source.lazySource(
-                () -> {
-                  expect.accept(to + 1);
-                  return Source.empty();
-                }));
+            Source.lazySource(() -> {
+              expect.accept(to + 1);
+              return Source.empty();
+            }));
   }
 
   private CompletionStage<Long> firstRetained(String persistenceId, long from) {
@@ -168,15 +164,13 @@ final class JournalConnection {
       return completedFuture(Done.getInstance());
     }
     return snapshots(persistenceId)
-        .thenAccept(
-            catalog -> {
-              if (catalog.snapshots().stream()
-                  .anyMatch(snapshot -> snapshot.sequenceNr() >= from)) {
-                throw new IllegalStateException(
-                    "Cannot recover %s: events %s to %s are deleted, and the recovery did not start from the latest snapshot. Restart the entity, and let it load that snapshot"
-                        .formatted(persistenceId, from, firstRetained - 1));
-              }
-            });
+        .thenAccept(catalog -> {
+          if (catalog.snapshots().stream().anyMatch(snapshot -> snapshot.sequenceNr() >= from)) {
+            throw new IllegalStateException(
+                "Cannot recover %s: events %s to %s are deleted, and the recovery did not start from the latest snapshot. Restart the entity, and let it load that snapshot"
+                    .formatted(persistenceId, from, firstRetained - 1));
+          }
+        });
   }
 
   CompletionStage<SnapshotCatalog> snapshots(String persistenceId) {
@@ -188,11 +182,10 @@ final class JournalConnection {
     return untilUncontested(
         () ->
             highestSequenceNr(persistenceId)
-                .thenCompose(
-                    highest ->
-                        Math.min(to, highest) < 1
-                            ? completedFuture(Done.getInstance())
-                            : events.erase(persistenceId, highest, Math.min(to, highest))),
+                .thenCompose(highest ->
+                    Math.min(to, highest) < 1
+                        ? completedFuture(Done.getInstance())
+                        : events.erase(persistenceId, highest, Math.min(to, highest))),
         UPDATE_RETRIES);
   }
 
@@ -215,30 +208,26 @@ final class JournalConnection {
   private CompletionStage<String> update(String key, UnaryOperator<String> change) {
     return metadata
         .last(key)
-        .thenCompose(
-            last -> {
-              String before = text(last);
-              String after = change.apply(before);
-              return after.equals(before)
-                  ? completedFuture(before)
-                  : metadata
-                      .append(
-                          key,
-                          last.map(Stored::sequence).orElse(0L),
-                          List.of(after.getBytes(UTF_8)))
-                      .thenApply(appended -> before);
-            });
+        .thenCompose(last -> {
+          String before = text(last);
+          String after = change.apply(before);
+          return after.equals(before)
+              ? completedFuture(before)
+              : metadata
+                  .append(
+                      key, last.map(Stored::sequence).orElse(0L), List.of(after.getBytes(UTF_8)))
+                  .thenApply(appended -> before);
+        });
   }
 
   private static <T> CompletionStage<T> untilUncontested(
       Supplier<CompletionStage<T>> attempt, int retries) {
     return attempt
         .get()
-        .exceptionallyCompose(
-            failure ->
-                retries > 0 && CompletionCause.of(failure) instanceof SequenceConflictException
-                    ? untilUncontested(attempt, retries - 1)
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            retries > 0 && CompletionCause.of(failure) instanceof SequenceConflictException
+                ? untilUncontested(attempt, retries - 1)
+                : failedFuture(failure));
   }
 
   private static String text(Optional<Stored<byte[]>> record) {

@@ -79,11 +79,10 @@ record JournalTopics(String events, int partitions) {
   CompletionStage<Integer> prepare(Admin admin, ActorSystem system) {
     return admin
         .describeTopicConfigs(all())
-        .thenCompose(
-            found ->
-                found.containsKey(events)
-                    ? completedFuture(found)
-                    : checkUnused(admin, found).thenCompose(unused -> createAll(admin, system)))
+        .thenCompose(found ->
+            found.containsKey(events)
+                ? completedFuture(found)
+                : checkUnused(admin, found).thenCompose(unused -> createAll(admin, system)))
         .thenAccept(found -> all().forEach(topic -> check(topic, found.get(topic))))
         .thenCompose(checked -> admin.describeTopic(events))
         .thenApply(description -> description.partitions().size());
@@ -96,22 +95,20 @@ record JournalTopics(String events, int partitions) {
     }
     return admin
         .describeTopic(metadata())
-        .thenCompose(
-            topic ->
-                admin.listOffsets(
-                    topic.partitions().stream()
-                        .collect(
-                            Collectors.toMap(
-                                partition -> new TopicPartition(metadata(), partition.partition()),
-                                partition -> OffsetQuery.latest()))))
-        .thenAccept(
-            ends -> {
-              if (ends.values().stream().anyMatch(end -> end.offset() > 0)) {
-                throw new SettingsException(
-                    "The topic %s is missing, but its journal has been used. Restore it, or, for a new journal, delete %s and %s too"
-                        .formatted(events, metadata(), snapshots()));
-              }
-            });
+        .thenCompose(topic ->
+            admin.listOffsets(
+                topic.partitions().stream()
+                    .collect(
+                        Collectors.toMap(
+                            partition -> new TopicPartition(metadata(), partition.partition()),
+                            partition -> OffsetQuery.latest()))))
+        .thenAccept(ends -> {
+          if (ends.values().stream().anyMatch(end -> end.offset() > 0)) {
+            throw new SettingsException(
+                "The topic %s is missing, but its journal has been used. Restore it, or, for a new journal, delete %s and %s too"
+                    .formatted(events, metadata(), snapshots()));
+          }
+        });
   }
 
   /** The events come last, so their topic never exists alone unless another one was deleted. */
@@ -126,28 +123,25 @@ record JournalTopics(String events, int partitions) {
       Admin admin, ActorSystem system, int retries) {
     return admin
         .describeTopicConfigs(all())
-        .thenCompose(
-            found ->
-                found.containsKey(events) || retries == 0
-                    ? completedFuture(found)
-                    : Patterns.after(
-                        DESCRIBE_PAUSE, system, () -> awaitVisible(admin, system, retries - 1)));
+        .thenCompose(found ->
+            found.containsKey(events) || retries == 0
+                ? completedFuture(found)
+                : Patterns.after(
+                    DESCRIBE_PAUSE, system, () -> awaitVisible(admin, system, retries - 1)));
   }
 
   private CompletionStage<Done> create(Admin admin, String topic) {
     return admin
         .createTopic(newTopic(topic, Optional.of(REPLICAS)))
-        .exceptionallyCompose(
-            failure ->
-                CompletionCause.of(failure) instanceof InvalidReplicationFactorException
-                    ? admin.createTopic(newTopic(topic, Optional.empty()))
-                    : failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            CompletionCause.of(failure) instanceof InvalidReplicationFactorException
+                ? admin.createTopic(newTopic(topic, Optional.empty()))
+                : failedFuture(failure))
         .thenApply(created -> Done.getInstance())
-        .exceptionallyCompose(
-            failure ->
-                CompletionCause.of(failure) instanceof TopicExistsException
-                    ? completedFuture(Done.getInstance())
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            CompletionCause.of(failure) instanceof TopicExistsException
+                ? completedFuture(Done.getInstance())
+                : failedFuture(failure));
   }
 
   private NewTopic newTopic(String topic, Optional<Short> replicas) {
@@ -170,9 +164,8 @@ record JournalTopics(String events, int partitions) {
               .formatted(events, topic, new TreeMap<>(required(topic))));
     }
     required(topic)
-        .forEach(
-            (name, value) ->
-                require(topic, config.get(name), value::equalsIgnoreCase, name + "=" + value));
+        .forEach((name, value) ->
+            require(topic, config.get(name), value::equalsIgnoreCase, name + "=" + value));
     if (topic.equals(events)) {
       String name = KeySequences.ERASURE_CONFIG;
       require(topic, config.get(name), lag -> !lag.equals("-1"), name);

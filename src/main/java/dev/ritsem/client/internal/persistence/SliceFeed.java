@@ -73,19 +73,16 @@ public final class SliceFeed {
         new AtomicReference<>(new Position(start.offset(), start.offset()));
     return query
         .steps(start, StopAt.never())
-        .mapConcat(
-            step -> {
-              List<EventEnvelope<E>> events = query.envelopes(step);
-              position.updateAndGet(
-                  last ->
-                      new Position(step.after(), events.isEmpty() ? last.emitted() : step.after()));
-              return events;
-            })
-        .watchTermination(
-            (unused, ended) -> {
-              lagGroup.ifPresent(group -> report(group, start, position::get, stored, ended));
-              return unused;
-            });
+        .mapConcat(step -> {
+          List<EventEnvelope<E>> events = query.envelopes(step);
+          position.updateAndGet(
+              last -> new Position(step.after(), events.isEmpty() ? last.emitted() : step.after()));
+          return events;
+        })
+        .watchTermination((unused, ended) -> {
+          lagGroup.ifPresent(group -> report(group, start, position::get, stored, ended));
+          return unused;
+        });
   }
 
   private void report(
@@ -105,14 +102,13 @@ public final class SliceFeed {
                         .get()
                         .thenApply(offset -> processed(now, start, offset))
                         .thenCompose(offsets -> admin.alterConsumerGroupOffsets(group, offsets))
-                        .exceptionally(
-                            failure -> {
-                              LOG.warn(
-                                  "Cannot report the lag of {}: {}",
-                                  group,
-                                  CompletionCause.of(failure).toString());
-                              return Done.getInstance();
-                            }))
+                        .exceptionally(failure -> {
+                          LOG.warn(
+                              "Cannot report the lag of {}: {}",
+                              group,
+                              CompletionCause.of(failure).toString());
+                          return Done.getInstance();
+                        }))
             .to(Sink.onComplete(done -> admin.close()))
             .run(system);
     Callbacks.onComplete(ended, (done, failure) -> ticks.cancel());

@@ -161,9 +161,8 @@ final class SliceOffset extends Offset {
   @Override
   public String toString() {
     return spans.stream()
-        .map(
-            span ->
-                "slices %s-%s at %s".formatted(span.minSlice(), span.maxSlice(), span.nextOffset()))
+        .map(span ->
+            "slices %s-%s at %s".formatted(span.minSlice(), span.maxSlice(), span.nextOffset()))
         .collect(Collectors.joining(", ", "SliceOffset(", ")"));
   }
 }

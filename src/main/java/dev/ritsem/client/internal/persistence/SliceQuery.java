@@ -70,15 +70,12 @@ record SliceQuery(
     return journal
         .ready()
         .thenCompose(count -> admin.describeTopic(journal.config().topics().events()))
-        .thenApply(
-            topic ->
-                new JournalLayout(
-                    topic.name(), topic.topicId().hashCode(), topic.partitions().size()))
-        .thenCompose(
-            layout ->
-                time.map(at -> atTime(admin, layout, at.timestamp().toEpochMilli()))
-                    .orElse(completedFuture(Map.of()))
-                    .thenApply(defaults -> new Start(layout, furthest(stored, defaults, layout))))
+        .thenApply(topic ->
+            new JournalLayout(topic.name(), topic.topicId().hashCode(), topic.partitions().size()))
+        .thenCompose(layout ->
+            time.map(at -> atTime(admin, layout, at.timestamp().toEpochMilli()))
+                .orElse(completedFuture(Map.of()))
+                .thenApply(defaults -> new Start(layout, furthest(stored, defaults, layout))))
         .whenComplete((start, failure) -> admin.close());
   }
 
@@ -104,15 +101,13 @@ record SliceQuery(
   private CompletionStage<Map<Integer, Long>> atTime(
       Admin admin, JournalLayout layout, long timeMs) {
     return offsets(admin, layout, OffsetQuery.latest())
-        .thenCompose(
-            ends ->
-                offsets(admin, layout, OffsetQuery.timestamp(Math.max(0, timeMs)))
-                    .thenApply(
-                        found -> {
-                          Map<Integer, Long> all = new HashMap<>(ends);
-                          all.putAll(found);
-                          return all;
-                        }));
+        .thenCompose(ends ->
+            offsets(admin, layout, OffsetQuery.timestamp(Math.max(0, timeMs)))
+                .thenApply(found -> {
+                  Map<Integer, Long> all = new HashMap<>(ends);
+                  all.putAll(found);
+                  return all;
+                }));
   }
 
   private CompletionStage<Map<Integer, Long>> offsets(
@@ -122,12 +117,11 @@ record SliceQuery(
             IntStream.rangeClosed(layout.partitionOf(minSlice), layout.partitionOf(maxSlice))
                 .mapToObj(partition -> new TopicPartition(layout.topic(), partition))
                 .collect(Collectors.toMap(partition -> partition, partition -> query)))
-        .thenApply(
-            found ->
-                found.entrySet().stream()
-                    .collect(
-                        Collectors.toMap(
-                            one -> one.getKey().partition(), one -> one.getValue().offset())));
+        .thenApply(found ->
+            found.entrySet().stream()
+                .collect(
+                    Collectors.toMap(
+                        one -> one.getKey().partition(), one -> one.getValue().offset())));
   }
 
   /**
@@ -175,12 +169,11 @@ record SliceQuery(
     return leaders
         .query(layout.partitionOf(span.minSlice()), new EpochEnd(span.last().epoch()))
         .whenComplete((end, failure) -> leaders.close())
-        .thenAccept(
-            end -> {
-              if (end < span.nextOffset()) {
-                throw reused(layout, span);
-              }
-            });
+        .thenAccept(end -> {
+          if (end < span.nextOffset()) {
+            throw reused(layout, span);
+          }
+        });
   }
 
   private static IllegalStateException reused(JournalLayout layout, Span span) {
@@ -204,17 +197,16 @@ record SliceQuery(
         journal.format().event(id, record.timestamp(), record.value(), record.headers());
     List<Object> events = journal.adapters().fromJournal(stored);
     return IntStream.range(0, events.size())
-        .mapToObj(
-            index ->
-                new EventEnvelope<>(
-                    index == events.size() - 1 ? step.after() : step.before(),
-                    id,
-                    stored.sequenceNr(),
-                    Option.apply((E) events.get(index)),
-                    stored.timestamp(),
-                    stored.metadata(),
-                    entityType,
-                    Slices.of(id)))
+        .mapToObj(index ->
+            new EventEnvelope<>(
+                index == events.size() - 1 ? step.after() : step.before(),
+                id,
+                stored.sequenceNr(),
+                Option.apply((E) events.get(index)),
+                stored.timestamp(),
+                stored.metadata(),
+                entityType,
+                Slices.of(id)))
         .toList();
   }
 }

@@ -38,29 +38,27 @@ record SnapshotCatalog(List<Item> snapshots) {
     return new SnapshotCatalog(
         text.lines()
             .map(line -> line.split(" ", -1))
-            .map(
-                fields ->
-                    new Item(
-                        Long.parseLong(fields[0]),
-                        Long.parseLong(fields[1]),
-                        fields[2],
-                        Integer.parseInt(fields[3]),
-                        Long.parseLong(fields[4])))
+            .map(fields ->
+                new Item(
+                    Long.parseLong(fields[0]),
+                    Long.parseLong(fields[1]),
+                    fields[2],
+                    Integer.parseInt(fields[3]),
+                    Long.parseLong(fields[4])))
             .toList());
   }
 
   String text() {
     return snapshots.stream()
-        .map(
-            item ->
-                String.format(
-                    Locale.ROOT,
-                    "%d %d %s %d %d",
-                    item.sequenceNr(),
-                    item.timestamp(),
-                    item.id(),
-                    item.partition(),
-                    item.offset()))
+        .map(item ->
+            String.format(
+                Locale.ROOT,
+                "%d %d %s %d %d",
+                item.sequenceNr(),
+                item.timestamp(),
+                item.id(),
+                item.partition(),
+                item.offset()))
         .collect(Collectors.joining("\n"));
   }
 

@@ -66,10 +66,9 @@ record SnapshotFetch(String recordKey, long offset) implements LeaderQuery<LogRe
     return RecordIterator.toList(batch).stream()
         .filter(record -> record.offset() == offset && key.equals(record.key()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "snapshot %s is missing at offset %s of partition %s"
-                        .formatted(recordKey, offset, partition)));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "snapshot %s is missing at offset %s of partition %s"
+                    .formatted(recordKey, offset, partition)));
   }
 }

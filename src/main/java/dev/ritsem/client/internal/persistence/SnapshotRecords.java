@@ -52,19 +52,14 @@ final class SnapshotRecords implements AutoCloseable {
     String key = key(snapshot.persistenceId(), snapshot.sequenceNr(), id);
     return send(new ProducerRecord<>(
             topic, null, key, content.value(), new ArrayList<>(content.headers())))
-        .thenApply(
-            result -> {
-              if (result.offset() < 0) {
-                throw new IllegalStateException(
-                    "the broker did not return the offset of snapshot " + key);
-              }
-              return new Item(
-                  snapshot.sequenceNr(),
-                  snapshot.timestamp(),
-                  id,
-                  result.partition(),
-                  result.offset());
-            });
+        .thenApply(result -> {
+          if (result.offset() < 0) {
+            throw new IllegalStateException(
+                "the broker did not return the offset of snapshot " + key);
+          }
+          return new Item(
+              snapshot.sequenceNr(), snapshot.timestamp(), id, result.partition(), result.offset());
+        });
   }
 
   CompletionStage<Entry<byte[]>> read(String persistenceId, Item item) {
@@ -72,16 +67,13 @@ final class SnapshotRecords implements AutoCloseable {
         .query(
             item.partition(),
             new SnapshotFetch(key(persistenceId, item.sequenceNr(), item.id()), item.offset()))
-        .thenApply(
-            record ->
-                new Entry<>(
-                    Utils.toNullableArray(record.value()),
-                    record.headers().stream()
-                        .<Header>map(
-                            header ->
-                                new RecordHeader(
-                                    header.key(), Utils.toNullableArray(header.value())))
-                        .toList()));
+        .thenApply(record ->
+            new Entry<>(
+                Utils.toNullableArray(record.value()),
+                record.headers().stream()
+                    .<Header>map(header ->
+                        new RecordHeader(header.key(), Utils.toNullableArray(header.value())))
+                    .toList()));
   }
 
   CompletionStage<?> delete(String persistenceId, Item item) {
@@ -119,12 +111,11 @@ final class SnapshotRecords implements AutoCloseable {
         producers.computeIfAbsent(topic, unused -> SendProducer.create(settings, system));
     return producer
         .send(record)
-        .whenComplete(
-            (result, failure) -> {
-              if (failure != null && producers.remove(topic, producer)) {
-                producer.close();
-              }
-            });
+        .whenComplete((result, failure) -> {
+          if (failure != null && producers.remove(topic, producer)) {
+            producer.close();
+          }
+        });
   }
 
   @Override

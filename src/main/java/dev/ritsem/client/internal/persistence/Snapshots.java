@@ -47,11 +47,8 @@ final class Snapshots implements AutoCloseable {
     return journal
         .snapshots(persistenceId)
         .thenApply(catalog -> catalog.newest(criteria))
-        .thenCompose(
-            item ->
-                item.isEmpty()
-                    ? completedFuture(Optional.empty())
-                    : load(persistenceId, item.get()));
+        .thenCompose(item ->
+            item.isEmpty() ? completedFuture(Optional.empty()) : load(persistenceId, item.get()));
   }
 
   private CompletionStage<Optional<SelectedSnapshot>> load(String persistenceId, Item item) {
@@ -74,10 +71,8 @@ final class Snapshots implements AutoCloseable {
     return journal
         .ready()
         .thenCompose(ready -> records.write(metadata, content))
-        .thenCompose(
-            item ->
-                update(
-                    metadata.persistenceId(), List.of(item), catalog -> catalog.with(item, keep)));
+        .thenCompose(item ->
+            update(metadata.persistenceId(), List.of(item), catalog -> catalog.with(item, keep)));
   }
 
   CompletionStage<Void> delete(String persistenceId, Predicate<Item> deleted) {
@@ -100,19 +95,17 @@ final class Snapshots implements AutoCloseable {
         .updateMetadata(
             SnapshotCatalog.key(persistenceId),
             text -> change.apply(SnapshotCatalog.parse(text)).text())
-        .exceptionallyCompose(
-            failure ->
-                CompletionCause.of(failure) instanceof UnknownOutcomeException
-                    ? failedFuture(failure)
-                    : discard(persistenceId, written).thenCompose(done -> failedFuture(failure)))
+        .exceptionallyCompose(failure ->
+            CompletionCause.of(failure) instanceof UnknownOutcomeException
+                ? failedFuture(failure)
+                : discard(persistenceId, written).thenCompose(done -> failedFuture(failure)))
         .thenApply(SnapshotCatalog::parse)
-        .thenCompose(
-            before -> {
-              List<Item> unlisted = new ArrayList<>(before.snapshots());
-              unlisted.addAll(written);
-              unlisted.removeAll(change.apply(before).snapshots());
-              return discard(persistenceId, unlisted);
-            });
+        .thenCompose(before -> {
+          List<Item> unlisted = new ArrayList<>(before.snapshots());
+          unlisted.addAll(written);
+          unlisted.removeAll(change.apply(before).snapshots());
+          return discard(persistenceId, unlisted);
+        });
   }
 
   /** A failure does not change the outcome of the call, which the catalog has already decided. */
@@ -121,15 +114,14 @@ final class Snapshots implements AutoCloseable {
             items.stream()
                 .map(item -> records.delete(persistenceId, item).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .exceptionally(
-            failure -> {
-              LOG.warn(
-                  "Deleted snapshots of {} may still occupy disk space, because their tombstones were not written: {}",
-                  persistenceId,
-                  items,
-                  failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.warn(
+              "Deleted snapshots of {} may still occupy disk space, because their tombstones were not written: {}",
+              persistenceId,
+              items,
+              failure);
+          return null;
+        });
   }
 
   @Override

@@ -35,19 +35,17 @@ final class TopicReadJournal implements RitsemReadJournal {
       String persistenceId, long fromSequenceNr, long toSequenceNr) {
     return journal
         .events(persistenceId, fromSequenceNr, toSequenceNr)
-        .mapConcat(
-            stored ->
-                journal.adapters().fromJournal(stored).stream()
-                    .map(
-                        event ->
-                            new akka.persistence.query.EventEnvelope(
-                                Offset.sequence(stored.sequenceNr()),
-                                persistenceId,
-                                stored.sequenceNr(),
-                                event,
-                                stored.timestamp(),
-                                stored.metadata()))
-                    .toList());
+        .mapConcat(stored ->
+            journal.adapters().fromJournal(stored).stream()
+                .map(event ->
+                    new akka.persistence.query.EventEnvelope(
+                        Offset.sequence(stored.sequenceNr()),
+                        persistenceId,
+                        stored.sequenceNr(),
+                        event,
+                        stored.timestamp(),
+                        stored.metadata()))
+                .toList());
   }
 
   /**
@@ -72,11 +70,10 @@ final class TopicReadJournal implements RitsemReadJournal {
     }
     return journal
         .highestSequenceNr(persistenceId)
-        .thenCompose(
-            highest ->
-                highest >= from
-                    ? completedFuture(Math.min(highest, to))
-                    : Patterns.after(refreshInterval, system, () -> completedFuture(from - 1)))
+        .thenCompose(highest ->
+            highest >= from
+                ? completedFuture(Math.min(highest, to))
+                : Patterns.after(refreshInterval, system, () -> completedFuture(from - 1)))
         .thenApply(last -> Optional.of(Pair.create(last + 1, new SequenceRange(from, last))));
   }
 

@@ -180,10 +180,9 @@ final class ProduceResponses {
         result.recordErrors().stream()
             .filter(record -> record.batchIndexErrorMessage() != null)
             .findFirst()
-            .map(
-                record ->
-                    "the batch was rejected because of its record at index %s: %s"
-                        .formatted(record.batchIndex(), record.batchIndexErrorMessage()))
+            .map(record ->
+                "the batch was rejected because of its record at index %s: %s"
+                    .formatted(record.batchIndex(), record.batchIndexErrorMessage()))
             .orElse(message);
     return kafka.exception(batch.partition() + ": " + reason);
   }

@@ -308,11 +308,10 @@ public final class ProducerCore implements ClientCore {
           again = true;
         }
       }
-      perLeader.forEach(
-          (leader, batches) -> {
-            inFlight.merge(leader.brokerId(), 1, Integer::sum);
-            out.accept(requests.of(leader, batches, metadata.current()));
-          });
+      perLeader.forEach((leader, batches) -> {
+        inFlight.merge(leader.brokerId(), 1, Integer::sum);
+        out.accept(requests.of(leader, batches, metadata.current()));
+      });
     }
   }
 

@@ -69,16 +69,15 @@ final class LeaderSessions {
     paused.values().removeIf(untilMs -> nowMs >= untilMs);
     assignAtMs = paused.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
     Map<BrokerAddress, Set<TopicIdPartition>> byLeader = new HashMap<>();
-    assigned.forEach(
-        (topicId, partitions) -> {
-          String name = cluster.name(topicId);
-          if (name == null) {
-            metadata.want(topicId);
-          } else {
-            names.put(topicId, name);
-            partitions.forEach(partition -> add(topicId, name, partition, byLeader));
-          }
-        });
+    assigned.forEach((topicId, partitions) -> {
+      String name = cluster.name(topicId);
+      if (name == null) {
+        metadata.want(topicId);
+      } else {
+        names.put(topicId, name);
+        partitions.forEach(partition -> add(topicId, name, partition, byLeader));
+      }
+    });
     byLeader
         .keySet()
         .forEach(
@@ -215,12 +214,9 @@ final class LeaderSessions {
     }
     // The leader answers for each partition with acknowledgements; if not, they had no effect.
     open.values()
-        .forEach(
-            unknown ->
-                LeaderSession.settle(
-                    unknown,
-                    exception(ErrorCode.INVALID_RECORD_STATE, null, "no response"),
-                    nowMs));
+        .forEach(unknown ->
+            LeaderSession.settle(
+                unknown, exception(ErrorCode.INVALID_RECORD_STATE, null, "no response"), nowMs));
     return acquired;
   }
 

@@ -91,23 +91,21 @@ final class OpenTransaction<K, V> {
   /** The sources of the elements, with their partitions. */
   Map<OffsetCommitter, Set<AssignedPartition>> sources() {
     Map<OffsetCommitter, Set<AssignedPartition>> sources = new HashMap<>();
-    last.forEach(
-        (partition, offset) ->
-            sources.computeIfAbsent(offset.committer(), any -> new HashSet<>()).add(partition));
+    last.forEach((partition, offset) ->
+        sources.computeIfAbsent(offset.committer(), any -> new HashSet<>()).add(partition));
     return sources;
   }
 
   /** The offsets to commit for a source. */
   TransactionOffsets offsets(OffsetCommitter source, GroupMemberIdentity member) {
     Map<TopicIdPartition, Long> offsets = new HashMap<>();
-    last.forEach(
-        (partition, offset) -> {
-          if (offset.committer() == source) {
-            offsets.put(
-                new TopicIdPartition(partition.topicId(), partition.partition()),
-                offset.delivered().offset() + 1);
-          }
-        });
+    last.forEach((partition, offset) -> {
+      if (offset.committer() == source) {
+        offsets.put(
+            new TopicIdPartition(partition.topicId(), partition.partition()),
+            offset.delivered().offset() + 1);
+      }
+    });
     return new TransactionOffsets(member, offsets);
   }
 
@@ -119,11 +117,10 @@ final class OpenTransaction<K, V> {
   List<ProducerResults<K, V, CommittableOffset>> committed() {
     Map<OffsetCommitter, List<DeliveredRecord>> places = new HashMap<>();
     last.values()
-        .forEach(
-            offset ->
-                places
-                    .computeIfAbsent(offset.committer(), any -> new ArrayList<>())
-                    .add(offset.delivered()));
+        .forEach(offset ->
+            places
+                .computeIfAbsent(offset.committer(), any -> new ArrayList<>())
+                .add(offset.delivered()));
     List<ProducerResults<K, V, CommittableOffset>> results = new ArrayList<>();
     for (Taken<K, V> element : taken) {
       CommittableOffset place = element.element().passThrough();

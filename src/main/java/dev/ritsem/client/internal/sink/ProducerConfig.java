@@ -33,11 +33,9 @@ public record ProducerConfig<K, V>(
     if (client.isGiven(ProducerKeys.ENABLE_IDEMPOTENCE)
         && client.get(ProducerKeys.ENABLE_IDEMPOTENCE)) {
       obstacle(client)
-          .ifPresent(
-              obstacle -> {
-                throw new SettingsException(
-                    obstacle + "; otherwise set enable.idempotence to false");
-              });
+          .ifPresent(obstacle -> {
+            throw new SettingsException(obstacle + "; otherwise set enable.idempotence to false");
+          });
     }
   }
 

@@ -135,14 +135,13 @@ final class Rejections<K, V> implements RejectionListener {
     if (sent.isEmpty()) {
       return;
     }
-    sent.removeIf(
-        pending -> {
-          boolean there = pending.batch != null && pending.batch.isAcknowledged();
-          if (there) {
-            open.computeIfPresent(pending.of, (of, count) -> count == 1 ? null : count - 1);
-          }
-          return there;
-        });
+    sent.removeIf(pending -> {
+      boolean there = pending.batch != null && pending.batch.isAcknowledged();
+      if (there) {
+        open.computeIfPresent(pending.of, (of, count) -> count == 1 ? null : count - 1);
+      }
+      return there;
+    });
   }
 
   /** Whether all dead letters of a rejection are acknowledged. */

@@ -39,13 +39,12 @@ record SourceMembers(List<Member> members, @Nullable Throwable failure) {
       int outdated,
       AsyncCallback<SourceMembers> answered) {
     List<CompletableFuture<Member>> all = new ArrayList<>();
-    sources.forEach(
-        (source, partitions) ->
-            all.add(
-                source
-                    .memberOf(partitions, outdated)
-                    .thenApply(member -> new Member(source, member))
-                    .toCompletableFuture()));
+    sources.forEach((source, partitions) ->
+        all.add(
+            source
+                .memberOf(partitions, outdated)
+                .thenApply(member -> new Member(source, member))
+                .toCompletableFuture()));
     Callbacks.onComplete(
         CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)),
         (done, failure) ->

@@ -328,15 +328,13 @@ public final class TransactionalStage<K, V>
       List<TransactionOffsets> offsets = new ArrayList<>();
       reported
           .members()
-          .forEach(
-              source ->
-                  source
-                      .identity()
-                      .ifPresent(
-                          member -> {
-                            members.put(member.memberId(), source.source());
-                            offsets.add(transaction.offsets(source.source(), member));
-                          }));
+          .forEach(source ->
+              source
+                  .identity()
+                  .ifPresent(member -> {
+                    members.put(member.memberId(), source.source());
+                    offsets.add(transaction.offsets(source.source(), member));
+                  }));
       phase = Phase.COMMITTING;
       core().commit(offsets, nowMs());
       running().pump().poll();

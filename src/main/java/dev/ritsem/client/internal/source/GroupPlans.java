@@ -55,13 +55,12 @@ final class GroupPlans {
     Map<TopicPartition, Optional<Position>> starts = new HashMap<>();
     subscription
         .partitions()
-        .forEach(
-            (partition, start) ->
-                starts.put(
-                    partition,
-                    start instanceof StartAt.Reset
-                        ? Optional.empty()
-                        : Optional.of(ReadPlans.start(start, settings))));
+        .forEach((partition, start) ->
+            starts.put(
+                partition,
+                start instanceof StartAt.Reset
+                    ? Optional.empty()
+                    : Optional.of(ReadPlans.start(start, settings))));
     return new GroupSubscriptionMode.Partitions(starts);
   }
 

@@ -101,10 +101,9 @@ public final class PartitionedStage<K, V, A, E>
       super(shape, config.client(), cores);
       supervision =
           handler
-              .map(
-                  asked ->
-                      new Supervision<A>(
-                          asked, StageCallbacks.create(this, this::onAnswered), settings))
+              .map(asked ->
+                  new Supervision<A>(
+                      asked, StageCallbacks.create(this, this::onAnswered), settings))
               .orElse(null);
     }
 

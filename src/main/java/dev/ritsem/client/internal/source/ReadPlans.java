@@ -64,10 +64,9 @@ final class ReadPlans {
       return new Position.Lookup(at.timestampMs());
     }
     return reset(settings)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the subscription has no start position, and auto.offset.reset is none"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the subscription has no start position, and auto.offset.reset is none"));
   }
 
   private static Optional<Position> stop(StopAt stop) {

@@ -191,10 +191,8 @@ public final class ShareStage<K, V>
     }
 
     private CompletionStage<Done> send(HeldRecord record, AcknowledgeType type) {
-      return calls.ask(
-          (core, answer) ->
-              core.acknowledge(
-                  record, type.id, outcome -> settle(outcome, answer), settings.nowMs()));
+      return calls.ask((core, answer) ->
+          core.acknowledge(record, type.id, outcome -> settle(outcome, answer), settings.nowMs()));
     }
 
     private void settle(@Nullable RuntimeException outcome, CompletableFuture<Done> answer) {

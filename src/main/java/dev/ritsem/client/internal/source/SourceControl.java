@@ -87,15 +87,14 @@ final class SourceControl implements Control {
         .handleAsync(
             (result, failure) ->
                 shutdown()
-                    .thenApply(
-                        done -> {
-                          if (failure != null) {
-                            throw failure instanceof CompletionException wrapped
-                                ? wrapped
-                                : new CompletionException(failure);
-                          }
-                          return result;
-                        }),
+                    .thenApply(done -> {
+                      if (failure != null) {
+                        throw failure instanceof CompletionException wrapped
+                            ? wrapped
+                            : new CompletionException(failure);
+                      }
+                      return result;
+                    }),
             executor)
         .thenCompose(Function.identity());
   }

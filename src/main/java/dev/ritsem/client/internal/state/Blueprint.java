@@ -57,12 +57,11 @@ public final class Blueprint {
     List<GraphWiring.Node> added = GraphWiring.of(graph);
     for (GraphWiring.Node node : added) {
       StatefulStages.find(node.stage())
-          .ifPresent(
-              found -> {
-                throw new IllegalArgumentException(
-                    "The graph uses Akka's %s, which would start afresh with every transaction. %s."
-                        .formatted(found.operator(), found.alternative()));
-              });
+          .ifPresent(found -> {
+            throw new IllegalArgumentException(
+                "The graph uses Akka's %s, which would start afresh with every transaction. %s."
+                    .formatted(found.operator(), found.alternative()));
+          });
     }
     nodes.addAll(added);
     graphs.add(graph);

@@ -15,9 +15,8 @@ final class FailedRecordsPart extends GraphPart<Void, Void, Keyed<byte[], byte[]
   FailedRecordsPart(TaskBatch batch) {
     batch
         .failed()
-        .forEach(
-            (index, cause) ->
-                diverted.add(letter(batch.cut().records().get(index), batch.partition(), cause)));
+        .forEach((index, cause) ->
+            diverted.add(letter(batch.cut().records().get(index), batch.partition(), cause)));
   }
 
   /** A record as it was read, with the headers of {@link DeadLetters}. */

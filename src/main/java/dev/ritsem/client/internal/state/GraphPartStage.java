@@ -75,11 +75,10 @@ final class GraphPartStage<I, O, D>
     GraphRun run =
         attributes
             .getAttribute(GraphRun.class)
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "The %s cannot run on its own. Pass its graph to Topology.add."
-                            .formatted(description)));
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    "The %s cannot run on its own. Pass its graph to Topology.add."
+                        .formatted(description)));
     CompletableFuture<BatchResult> outcome =
         run.register(this, attributes.getAttribute(Diverted.class).isPresent());
     return Pair.create(new Logic(create.apply(run), outcome), run);

@@ -106,24 +106,22 @@ public final class GraphPlan {
           "The records of %s meet records from before that repartition step, or read the same topic again. Give the other branch a repartition step too."
               .formatted(topic));
     }
-    writers.forEach(
-        (next, writer) -> {
-          if (segmentOf(writer) == reading && seen.add(next)) {
-            checkNoLoop(next, start, seen);
-          }
-        });
+    writers.forEach((next, writer) -> {
+      if (segmentOf(writer) == reading && seen.add(next)) {
+        checkNoLoop(next, start, seen);
+      }
+    });
   }
 
   private GraphSegment segment(int index, int graph) {
     List<GraphSegment.Input> tables = new ArrayList<>();
     List<GraphSegment.Input> streams = new ArrayList<>();
-    readers.forEach(
-        (topic, uses) -> {
-          if (segmentReading(topic) == index) {
-            (uses.stream().anyMatch(use -> use.has(Table.class)) ? tables : streams)
-                .add(new GraphSegment.Input(topic, writers.containsKey(topic), eventTime(uses)));
-          }
-        });
+    readers.forEach((topic, uses) -> {
+      if (segmentReading(topic) == index) {
+        (uses.stream().anyMatch(use -> use.has(Table.class)) ? tables : streams)
+            .add(new GraphSegment.Input(topic, writers.containsKey(topic), eventTime(uses)));
+      }
+    });
     return new GraphSegment(
         graph,
         Stream.concat(tables.stream(), streams.stream()).toList(),

@@ -23,13 +23,12 @@ public record ProcessedBatch(TaskBatch batch, BatchResult result) {
     }
     List<RawRecord> output = new ArrayList<>(result.output());
     time.onProcessed(batch.cut(), result.nextTimersMs(), bytes)
-        .forEach(
-            (topic, watermark) -> {
-              var headers = List.of(RepartitionHeaders.ofWatermark(batch.partition(), watermark));
-              for (int partition = 0; partition < batch.tasks(); partition++) {
-                output.add(new RawRecord(topic, partition, null, null, nowMs, headers));
-              }
-            });
+        .forEach((topic, watermark) -> {
+          var headers = List.of(RepartitionHeaders.ofWatermark(batch.partition(), watermark));
+          for (int partition = 0; partition < batch.tasks(); partition++) {
+            output.add(new RawRecord(topic, partition, null, null, nowMs, headers));
+          }
+        });
     return output;
   }
 }

@@ -22,13 +22,11 @@ public final class SchemaRetries {
       Supplier<CompletionStage<T>> attempt, int waitsLeft, Executor executor) {
     return CompletableFuture.completedFuture(attempt)
         .thenCompose(Supplier::get)
-        .exceptionallyCompose(
-            failure ->
-                CompletionCause.of(failure) instanceof SchemaPendingException pending
-                        && waitsLeft > 0
-                    ? pending
-                        .ready()
-                        .thenComposeAsync(ready -> of(attempt, waitsLeft - 1, executor), executor)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            CompletionCause.of(failure) instanceof SchemaPendingException pending && waitsLeft > 0
+                ? pending
+                    .ready()
+                    .thenComposeAsync(ready -> of(attempt, waitsLeft - 1, executor), executor)
+                : CompletableFuture.failedFuture(failure));
   }
 }

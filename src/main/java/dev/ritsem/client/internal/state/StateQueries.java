@@ -50,20 +50,19 @@ public record StateQueries(
     int hash = Utils.toPositive(Utils.murmur2(key));
     int partitions = blueprint.statePartitions(Integer.MAX_VALUE);
     return allPages(new StateQuery(state, hash % partitions, key, null))
-        .thenCompose(
-            first -> {
-              CompletionStage<Page> found = CompletableFuture.completedFuture(first);
-              for (int task = 0;
-                  task < first.tasks() && !isPlaced && first.entries().isEmpty();
-                  task++) {
-                if (task != first.task()) {
-                  found =
-                      found.thenCombine(
-                          allPages(new StateQuery(state, task, key, null)), StateQueries::either);
-                }
-              }
-              return found;
-            });
+        .thenCompose(first -> {
+          CompletionStage<Page> found = CompletableFuture.completedFuture(first);
+          for (int task = 0;
+              task < first.tasks() && !isPlaced && first.entries().isEmpty();
+              task++) {
+            if (task != first.task()) {
+              found =
+                  found.thenCombine(
+                      allPages(new StateQuery(state, task, key, null)), StateQueries::either);
+            }
+          }
+          return found;
+        });
   }
 
   private static Page either(Page one, Page other) {
@@ -77,16 +76,14 @@ public record StateQueries(
 
   private CompletionStage<Page> allPages(StateQuery query) {
     return ask(query)
-        .thenCompose(
-            page ->
-                page.hasMore()
-                    ? allPages(query.following(page))
-                        .thenApply(
-                            rest -> {
-                              page.entries().addAll(rest.entries());
-                              return page;
-                            })
-                    : CompletableFuture.completedFuture(page));
+        .thenCompose(page ->
+            page.hasMore()
+                ? allPages(query.following(page))
+                    .thenApply(rest -> {
+                      page.entries().addAll(rest.entries());
+                      return page;
+                    })
+                : CompletableFuture.completedFuture(page));
   }
 
   /** Leaves the thread of the query stage, also with a failure. */

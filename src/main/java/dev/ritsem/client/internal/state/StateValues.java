@@ -80,11 +80,10 @@ final class StateValues<S> {
   }
 
   void flush() {
-    cells.forEach(
-        (slot, cell) -> {
-          if (cell.dirty) {
-            buffer.put(layout.value(slot), format.write(cell.value));
-          }
-        });
+    cells.forEach((slot, cell) -> {
+      if (cell.dirty) {
+        buffer.put(layout.value(slot), format.write(cell.value));
+      }
+    });
   }
 }

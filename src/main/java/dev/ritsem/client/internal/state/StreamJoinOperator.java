@@ -93,11 +93,10 @@ public final class StreamJoinOperator<K, L, R>
     return own.left()
         .map(leftFormat::write)
         .or(() -> own.right().map(rightFormat::write))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "The join '%s' received a tombstone. Filter records without a value."
-                        .formatted(state.declared.name())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "The join '%s' received a tombstone. Filter records without a value."
+                    .formatted(state.declared.name())));
   }
 
   private Joined<L, R> read(StateSlot slot) {

@@ -153,29 +153,27 @@ public final class RocksStores implements Stores {
 
     @Override
     public void apply(StoreChanges changes) {
-      access(
-          () -> {
-            try (WriteBatch batch = new WriteBatch()) {
-              for (var change : changes.entries.entrySet()) {
-                if (change.getValue() == null) {
-                  batch.delete(prefixed(change.getKey()));
-                } else {
-                  batch.put(prefixed(change.getKey()), change.getValue());
-                }
-              }
-              database.write(unlogged, batch);
+      access(() -> {
+        try (WriteBatch batch = new WriteBatch()) {
+          for (var change : changes.entries.entrySet()) {
+            if (change.getValue() == null) {
+              batch.delete(prefixed(change.getKey()));
+            } else {
+              batch.put(prefixed(change.getKey()), change.getValue());
             }
-            return this;
-          });
+          }
+          database.write(unlogged, batch);
+        }
+        return this;
+      });
     }
 
     @Override
     public void clear() {
-      access(
-          () -> {
-            database.deleteRange(unlogged, prefix, end);
-            return this;
-          });
+      access(() -> {
+        database.deleteRange(unlogged, prefix, end);
+        return this;
+      });
     }
   }
 }

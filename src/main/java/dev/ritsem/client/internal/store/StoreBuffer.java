@@ -42,12 +42,11 @@ public final class StoreBuffer {
     changes
         .entries
         .subMap(from, to)
-        .forEach(
-            (key, value) -> {
-              if (value != null) {
-                keys.add(key);
-              }
-            });
+        .forEach((key, value) -> {
+          if (value != null) {
+            keys.add(key);
+          }
+        });
     keys.sort(Arrays::compareUnsigned);
     return keys;
   }

@@ -111,12 +111,11 @@ public final class ApplicationInstance {
     List<CompletableFuture<Done>> loaded = new ArrayList<>();
     instance
         .globalTables()
-        .forEach(
-            (topic, rows) -> {
-              GlobalTableStage table = new GlobalTableStage(instance, topic, rows);
-              startChild(table, instance.storeAccess());
-              loaded.add(table.loaded());
-            });
+        .forEach((topic, rows) -> {
+          GlobalTableStage table = new GlobalTableStage(instance, topic, rows);
+          startChild(table, instance.storeAccess());
+          loaded.add(table.loaded());
+        });
     Callbacks.onSuccess(
         CompletableFuture.allOf(loaded.toArray(CompletableFuture<?>[]::new)),
         () -> member.tell(StreamsMemberCore::join));

@@ -74,15 +74,14 @@ final class GroupOffsetsFetch implements ClientCore {
       sendAtMs = Long.MAX_VALUE;
       OffsetFetchRequestGroup group =
           new OffsetFetchRequestGroup().setGroupId(topics.applicationId());
-      inputs.forEach(
-          input ->
-              group
-                  .topics()
-                  .add(
-                      new OffsetFetchRequestTopics()
-                          .setName(input.name())
-                          .setTopicId(input.id())
-                          .setPartitionIndexes(List.of(partition))));
+      inputs.forEach(input ->
+          group
+              .topics()
+              .add(
+                  new OffsetFetchRequestTopics()
+                      .setName(input.name())
+                      .setTopicId(input.id())
+                      .setPartitionIndexes(List.of(partition))));
       out.accept(
           new OutgoingRequest(
               coordinator,

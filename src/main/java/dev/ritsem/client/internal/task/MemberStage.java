@@ -46,12 +46,11 @@ final class MemberStage extends InstanceStage<StreamsMemberCore> {
 
   /** Stops once all tasks have finished their transactions. Thread-safe. */
   void drain(@Nullable Throwable failure) {
-    tell(
-        core -> {
-          firstFailure = firstFailure == null ? failure : firstFailure;
-          draining = true;
-          tasks.values().forEach(task -> task.close(/* discard= */ false));
-        });
+    tell(core -> {
+      firstFailure = firstFailure == null ? failure : firstFailure;
+      draining = true;
+      tasks.values().forEach(task -> task.close(/* discard= */ false));
+    });
   }
 
   private void reconcile(StreamsMemberCore core) {
@@ -63,14 +62,13 @@ final class MemberStage extends InstanceStage<StreamsMemberCore> {
         tasks.computeIfAbsent(partition, this::startTask);
       }
     }
-    tasks.forEach(
-        (partition, task) -> {
-          task.onHeartbeat(core.identity(), core.tasks().isActive(partition));
-          if (!assigned.contains(partition)
-              && nowMs - unassignedSinceMs.computeIfAbsent(partition, any -> nowMs) > LINGER_MS) {
-            task.close(/* discard= */ true);
-          }
-        });
+    tasks.forEach((partition, task) -> {
+      task.onHeartbeat(core.identity(), core.tasks().isActive(partition));
+      if (!assigned.contains(partition)
+          && nowMs - unassignedSinceMs.computeIfAbsent(partition, any -> nowMs) > LINGER_MS) {
+        task.close(/* discard= */ true);
+      }
+    });
   }
 
   private TaskStage startTask(int partition) {
@@ -83,11 +81,10 @@ final class MemberStage extends InstanceStage<StreamsMemberCore> {
           if (failure != null) {
             drain(failure);
           }
-          tell(
-              core -> {
-                tasks.remove(partition);
-                core.tasks().onClosed(partition);
-              });
+          tell(core -> {
+            tasks.remove(partition);
+            core.tasks().onClosed(partition);
+          });
         });
     return task;
   }
@@ -115,11 +112,10 @@ final class MemberStage extends InstanceStage<StreamsMemberCore> {
   /** Completes when this stage and its tasks have ended, with the outcome of this stage. */
   CompletionStage<Done> endedWithTasks() {
     return ended()
-        .handle(
-            (done, failure) ->
-                tasks.values().stream()
-                    .map(task -> task.ended().toCompletableFuture())
-                    .toArray(CompletableFuture<?>[]::new))
+        .handle((done, failure) ->
+            tasks.values().stream()
+                .map(task -> task.ended().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
         .thenCompose(CompletableFuture::allOf)
         .handle((done, consequence) -> ended())
         .thenCompose(outcome -> outcome);

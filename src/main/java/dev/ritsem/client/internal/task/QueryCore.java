@@ -233,9 +233,8 @@ final class QueryCore extends CompositeCore {
           query.get(),
           answer -> {
             lookups--;
-            answer.ifPresent(
-                bytes ->
-                    send(Integer.parseInt(question.group(2)), question.group(1), bytes, nowMs));
+            answer.ifPresent(bytes ->
+                send(Integer.parseInt(question.group(2)), question.group(1), bytes, nowMs));
           });
     }
   }

@@ -32,17 +32,16 @@ final class QueryStage extends InstanceStage<QueryCore> {
   }
 
   void onStatus(TaskStage task, TaskStatus status) {
-    tell(
-        core -> {
-          if (status.phase() == TaskStatus.Phase.RUNNING) {
-            core.serve(
-                status.partition(),
-                (query, reply) ->
-                    task.ask(query).thenAccept(answer -> tell(same -> reply.accept(answer))));
-          } else {
-            core.stopServing(status.partition());
-          }
-        });
+    tell(core -> {
+      if (status.phase() == TaskStatus.Phase.RUNNING) {
+        core.serve(
+            status.partition(),
+            (query, reply) ->
+                task.ask(query).thenAccept(answer -> tell(same -> reply.accept(answer))));
+      } else {
+        core.stopServing(status.partition());
+      }
+    });
   }
 
   @Override

@@ -57,31 +57,30 @@ final class RepartitionPurge implements ClientCore {
       return;
     }
     dueMs = nowMs + INTERVAL_MS;
-    processed.forEach(
-        (input, offset) -> {
-          BrokerAddress leader = metadata.current().leader(input.topicPartition());
-          if (topics.contains(input.topic())
-              && leader != null
-              && metadata.current().name(input.topicId()) != null) {
-            DeleteRecordsTopic topic =
-                new DeleteRecordsTopic()
-                    .setName(input.topic())
-                    .setPartitions(
-                        List.of(
-                            new DeleteRecordsPartition()
-                                .setPartitionIndex(input.partition())
-                                .setOffset(offset)));
-            out.accept(
-                new OutgoingRequest(
-                    leader,
-                    ConnectionPurpose.REQUESTS,
-                    ApiKeys.DELETE_RECORDS,
-                    new DeleteRecordsRequestData()
-                        .setTopics(List.of(topic))
-                        .setTimeoutMs(BROKER_WAIT_MS),
-                    input.topicPartition()));
-          }
-        });
+    processed.forEach((input, offset) -> {
+      BrokerAddress leader = metadata.current().leader(input.topicPartition());
+      if (topics.contains(input.topic())
+          && leader != null
+          && metadata.current().name(input.topicId()) != null) {
+        DeleteRecordsTopic topic =
+            new DeleteRecordsTopic()
+                .setName(input.topic())
+                .setPartitions(
+                    List.of(
+                        new DeleteRecordsPartition()
+                            .setPartitionIndex(input.partition())
+                            .setOffset(offset)));
+        out.accept(
+            new OutgoingRequest(
+                leader,
+                ConnectionPurpose.REQUESTS,
+                ApiKeys.DELETE_RECORDS,
+                new DeleteRecordsRequestData()
+                    .setTopics(List.of(topic))
+                    .setTimeoutMs(BROKER_WAIT_MS),
+                input.topicPartition()));
+      }
+    });
   }
 
   @Override
@@ -96,12 +95,11 @@ final class RepartitionPurge implements ClientCore {
             .flatMap(topic -> topic.partitions().stream())
             .map(result -> ErrorCode.of(result.errorCode()))
             .filter(error -> error != ErrorCode.NONE && !error.retriable())
-            .forEach(
-                error ->
-                    LOG.warn(
-                        "Cannot delete the processed records of {}: {}. The topic grows until the application may delete them.",
-                        request.context(),
-                        error));
+            .forEach(error ->
+                LOG.warn(
+                    "Cannot delete the processed records of {}: {}. The topic grows until the application may delete them.",
+                    request.context(),
+                    error));
   }
 
   @Override

@@ -103,12 +103,11 @@ final class TaskAssignment {
 
   private List<TaskOffset> offsets(ToLongFunction<TaskStatus> offset) {
     return statuses.values().stream()
-        .map(
-            task ->
-                new TaskOffset()
-                    .setSubtopologyId(GroupTopology.SUBTOPOLOGY)
-                    .setPartition(task.partition())
-                    .setOffset(task.changelogEndOffset() < 0 ? UNKNOWN : offset.applyAsLong(task)))
+        .map(task ->
+            new TaskOffset()
+                .setSubtopologyId(GroupTopology.SUBTOPOLOGY)
+                .setPartition(task.partition())
+                .setOffset(task.changelogEndOffset() < 0 ? UNKNOWN : offset.applyAsLong(task)))
         .toList();
   }
 }

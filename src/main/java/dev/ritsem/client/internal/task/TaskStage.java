@@ -57,22 +57,20 @@ final class TaskStage extends InstanceStage<TaskCore> {
   }
 
   void onHeartbeat(Optional<GroupMemberIdentity> member, boolean isActive) {
-    tell(
-        core -> {
-          member.ifPresentOrElse(
-              identity -> core.onHeartbeat(identity, isActive && !closing, nowMs()), core::revoke);
-          reported = null;
-        });
+    tell(core -> {
+      member.ifPresentOrElse(
+          identity -> core.onHeartbeat(identity, isActive && !closing, nowMs()), core::revoke);
+      reported = null;
+    });
   }
 
   /** Stops after the current transaction, and optionally deletes the local state. */
   void close(boolean discard) {
-    tell(
-        core -> {
-          closing = true;
-          discarding |= discard;
-          core.revoke();
-        });
+    tell(core -> {
+      closing = true;
+      discarding |= discard;
+      core.revoke();
+    });
   }
 
   CompletionStage<Optional<byte[]>> ask(StateQuery query) {

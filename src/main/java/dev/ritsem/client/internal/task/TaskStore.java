@@ -79,14 +79,13 @@ final class TaskStore {
 
   Totals totalsAfter(StoreChanges changes) {
     long[] sums = {totals.checksum(), totals.bytes()};
-    changes.forEach(
-        (key, value) -> {
-          if (key.length == 0 || key[0] != RESERVED) {
-            byte[] old = store.get(key);
-            sums[0] += crc(key, value) - crc(key, old);
-            sums[1] += sizeOf(key, value) - sizeOf(key, old);
-          }
-        });
+    changes.forEach((key, value) -> {
+      if (key.length == 0 || key[0] != RESERVED) {
+        byte[] old = store.get(key);
+        sums[0] += crc(key, value) - crc(key, old);
+        sums[1] += sizeOf(key, value) - sizeOf(key, old);
+      }
+    });
     return new Totals(sums[0], sums[1]);
   }
 

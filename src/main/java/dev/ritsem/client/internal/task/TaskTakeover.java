@@ -146,18 +146,17 @@ final class TaskTakeover extends CompositeCore {
   }
 
   private void refuseInherited(Map<TopicIdPartition, OffsetAndMetadata> offsets) {
-    offsets.forEach(
-        (input, offset) -> {
-          if (isForeign(offset) && offset.offset() > 0) {
-            throw new IllegalStateException(
-                "The group %1$s has the offset %2$s in %3$s, but the application has no state, so its results would lack the earlier records. To read the input from the beginning, choose another application id, or run: ritsem groups --reset-application --group %1$s. To start there with empty state, set %4$s to true."
-                    .formatted(
-                        applicationId,
-                        offset.offset(),
-                        input.topicPartition(),
-                        StateKeys.START_AT_GROUP_OFFSETS.name()));
-          }
-        });
+    offsets.forEach((input, offset) -> {
+      if (isForeign(offset) && offset.offset() > 0) {
+        throw new IllegalStateException(
+            "The group %1$s has the offset %2$s in %3$s, but the application has no state, so its results would lack the earlier records. To read the input from the beginning, choose another application id, or run: ritsem groups --reset-application --group %1$s. To start there with empty state, set %4$s to true."
+                .formatted(
+                    applicationId,
+                    offset.offset(),
+                    input.topicPartition(),
+                    StateKeys.START_AT_GROUP_OFFSETS.name()));
+      }
+    });
   }
 
   /**
@@ -168,23 +167,22 @@ final class TaskTakeover extends CompositeCore {
       Map<TopicIdPartition, Long> checkpointed,
       Map<TopicIdPartition, OffsetAndMetadata> committed) {
     Map<TopicIdPartition, Long> offsets = new HashMap<>(checkpointed);
-    committed.forEach(
-        (input, offset) -> {
-          long inState = checkpointed.getOrDefault(input, 0L);
-          if (isForeign(offset)) {
-            LOG.info(
-                "The offset of {} in group {} was reset to {}; the state includes the records before offset {}",
-                input.topicPartition(),
-                applicationId,
-                offset.offset(),
-                inState);
-            offsets.put(input, offset.offset());
-          } else if (offset.offset() > inState) {
-            throw unusable(
-                "it includes %s up to offset %s, but the group has committed offset %s, so the changelog was deleted or truncated"
-                    .formatted(input.topicPartition(), inState, offset.offset()));
-          }
-        });
+    committed.forEach((input, offset) -> {
+      long inState = checkpointed.getOrDefault(input, 0L);
+      if (isForeign(offset)) {
+        LOG.info(
+            "The offset of {} in group {} was reset to {}; the state includes the records before offset {}",
+            input.topicPartition(),
+            applicationId,
+            offset.offset(),
+            inState);
+        offsets.put(input, offset.offset());
+      } else if (offset.offset() > inState) {
+        throw unusable(
+            "it includes %s up to offset %s, but the group has committed offset %s, so the changelog was deleted or truncated"
+                .formatted(input.topicPartition(), inState, offset.offset()));
+      }
+    });
     return offsets;
   }
 

@@ -75,9 +75,8 @@ final class TaskWriter extends CompositeCore {
       Map<TopicIdPartition, String> metadata,
       long nowMs) {
     unsent.addAll(output);
-    changes.forEach(
-        (key, value) ->
-            unsent.add(new RawRecord(changelog, partition, key, value, nowMs, List.of())));
+    changes.forEach((key, value) ->
+        unsent.add(new RawRecord(changelog, partition, key, value, nowMs, List.of())));
     offsets = consumed;
     offsetMetadata = metadata;
     blockedUntilMs = Clock.later(nowMs, cores.maxBlockMs());

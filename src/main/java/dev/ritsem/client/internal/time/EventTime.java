@@ -60,12 +60,11 @@ public final class EventTime {
     this.task = task;
     this.limits = new BufferLimits(batchBytes);
     plan.forEach(segment -> addSegment(segment, tasks, idleTimeoutMs));
-    saved.forEach(
-        (topic, bytes) -> {
-          if (inputs.containsKey(topic)) {
-            inputs.get(topic).restore(bytes.duplicate());
-          }
-        });
+    saved.forEach((topic, bytes) -> {
+      if (inputs.containsKey(topic)) {
+        inputs.get(topic).restore(bytes.duplicate());
+      }
+    });
     for (int i = 0; i < plan.size(); i++) {
       align(plan.get(i), segments.get(i));
     }

@@ -32,11 +32,10 @@ enum TransactionProtocol {
     boolean finalized = feature != null && feature.maxVersionLevel() >= FEATURE_LEVEL;
     boolean served =
         NEEDED.entrySet().stream()
-            .allMatch(
-                needed -> {
-                  var offered = response.apiKeys().find(needed.getKey().id);
-                  return offered != null && offered.maxVersion() >= needed.getValue();
-                });
+            .allMatch(needed -> {
+              var offered = response.apiKeys().find(needed.getKey().id);
+              return offered != null && offered.maxVersion() >= needed.getValue();
+            });
     return finalized && served ? V2 : V1;
   }
 

@@ -107,21 +107,18 @@ final class TransactionRequests {
   OutgoingRequest commitOffsets(
       BrokerAddress groupCoordinator, OffsetsInTransaction.OfGroup group) {
     Map<String, TxnOffsetCommitRequestTopic> topics = new LinkedHashMap<>();
-    group.offsets.forEach(
-        (partition, offset) ->
-            topics
-                .computeIfAbsent(
-                    partition.topic(),
-                    name ->
-                        new TxnOffsetCommitRequestTopic()
-                            .setName(name)
-                            .setTopicId(partition.topicId()))
-                .partitions()
-                .add(
-                    new TxnOffsetCommitRequestPartition()
-                        .setPartitionIndex(partition.partition())
-                        .setCommittedOffset(offset)
-                        .setCommittedMetadata(group.metadata.getOrDefault(partition, ""))));
+    group.offsets.forEach((partition, offset) ->
+        topics
+            .computeIfAbsent(
+                partition.topic(),
+                name ->
+                    new TxnOffsetCommitRequestTopic().setName(name).setTopicId(partition.topicId()))
+            .partitions()
+            .add(
+                new TxnOffsetCommitRequestPartition()
+                    .setPartitionIndex(partition.partition())
+                    .setCommittedOffset(offset)
+                    .setCommittedMetadata(group.metadata.getOrDefault(partition, ""))));
     ProducerIdAndEpoch producer = scope.producer();
     GroupMemberIdentity member = group.member();
     return request(

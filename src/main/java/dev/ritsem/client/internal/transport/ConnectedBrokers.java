@@ -107,26 +107,24 @@ public final class ConnectedBrokers implements BrokerClient {
         Objects.requireNonNullElseGet(
             responding, () -> candidates.get(Math.floorMod(roundRobin.get(), candidates.size())));
     return send(next, api, request, highestVersion)
-        .whenComplete(
-            (response, failure) -> {
-              if (failure == null) {
-                responding = next;
-              } else {
-                responding = null;
-                roundRobin.incrementAndGet();
-              }
-            });
+        .whenComplete((response, failure) -> {
+          if (failure == null) {
+            responding = next;
+          } else {
+            responding = null;
+            roundRobin.incrementAndGet();
+          }
+        });
   }
 
   private CompletionStage<ApiMessage> send(
       BrokerAddress address, ApiKeys api, ApiMessage request, short highestVersion) {
     return transport
         .send(address, ConnectionPurpose.REQUESTS, api, request, highestVersion)
-        .thenApply(
-            response -> {
-              learn(response);
-              return response;
-            });
+        .thenApply(response -> {
+          learn(response);
+          return response;
+        });
   }
 
   private void learn(ApiMessage response) {

@@ -41,11 +41,10 @@ final class OffsetProbe<O, E> extends SourceProvider<O, E> {
                     "Cannot read the offset of %s. Check its offset store, and that it is not paused"
                         .formatted(projection.projectionId())));
     Cancellable timer = system.scheduler().scheduleOnce(TIMEOUT, giveUp, system.executionContext());
-    return probe.offset.whenComplete(
-        (offset, failure) -> {
-          timer.cancel();
-          actor.tell(ProjectionBehavior.stopMessage());
-        });
+    return probe.offset.whenComplete((offset, failure) -> {
+      timer.cancel();
+      actor.tell(ProjectionBehavior.stopMessage());
+    });
   }
 
   @Override

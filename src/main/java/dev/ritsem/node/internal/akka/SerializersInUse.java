@@ -72,13 +72,12 @@ final class SerializersInUse {
     reference
         .getObject(BINDINGS)
         .unwrapped()
-        .forEach(
-            (className, name) -> {
-              if (serializers.containsKey(name.toString())
-                  && (alone || !GUARDED.containsKey(name.toString()))) {
-                bindings.put(className, NONE);
-              }
-            });
+        .forEach((className, name) -> {
+          if (serializers.containsKey(name.toString())
+              && (alone || !GUARDED.containsKey(name.toString()))) {
+            bindings.put(className, NONE);
+          }
+        });
     return ConfigValueFactory.fromMap(serializers)
         .atPath(SERIALIZERS)
         .withFallback(ConfigValueFactory.fromMap(bindings).atPath(BINDINGS));
@@ -92,20 +91,16 @@ final class SerializersInUse {
   static SerializationSetup guarded(Config reference) {
     Map<String, Check> checks = new HashMap<>(GUARDED);
     HARMLESS.forEach(name -> checks.putIfAbsent(name, Check.ANY));
-    return SerializationSetup.create(
-        system ->
-            checks.entrySet().stream()
-                .map(
-                    one ->
-                        SerializerDetails.create(
-                            one.getKey(),
-                            new GuardedSerializer(
-                                create(
-                                    reference.getConfig(SERIALIZERS).getString(one.getKey()),
-                                    system),
-                                one.getValue()),
-                            List.of()))
-                .toList());
+    return SerializationSetup.create(system ->
+        checks.entrySet().stream()
+            .map(one ->
+                SerializerDetails.create(
+                    one.getKey(),
+                    new GuardedSerializer(
+                        create(reference.getConfig(SERIALIZERS).getString(one.getKey()), system),
+                        one.getValue()),
+                    List.of()))
+            .toList());
   }
 
   private static Serializer create(String className, ExtendedActorSystem system) {

@@ -50,16 +50,15 @@ record AuthorizerStart(
             new AuthorizerStart(
                 new ClusterResource(clusterId), self.value(), endpoints, interBroker))
         .forEach((endpoint, stage) -> ready.put(names.get(endpoint), stage.toCompletableFuture()));
-    ready.forEach(
-        (listener, stage) -> {
-          if (!stage.isDone()) {
-            LoggerFactory.getLogger(AuthorizerStart.class)
-                .info(
-                    "Listener {} is waiting for the authorizer {} to be ready",
-                    listener,
-                    authorizer.getClass().getName());
-          }
-        });
+    ready.forEach((listener, stage) -> {
+      if (!stage.isDone()) {
+        LoggerFactory.getLogger(AuthorizerStart.class)
+            .info(
+                "Listener {} is waiting for the authorizer {} to be ready",
+                listener,
+                authorizer.getClass().getName());
+      }
+    });
     return ready;
   }
 

@@ -46,11 +46,10 @@ final class EnvelopeTurns {
             .computeIfAbsent(
                 call.eventLoop(), loop -> FairExecutor.leastUsedFirst(loop, 1, clock::nanoTime))
             .place(call.account());
-    place.execute(
-        () -> {
-          release.run();
-          dispatch.run();
-        });
+    place.execute(() -> {
+      release.run();
+      dispatch.run();
+    });
     return () -> {
       release.run();
       return place.leave();

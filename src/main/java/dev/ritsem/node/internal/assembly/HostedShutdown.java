@@ -149,12 +149,11 @@ final class HostedShutdown implements NodeShutdown {
         .unused()
         .orTimeout(LOOPS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(unused -> loops.close(LOOPS_LIMIT))
-        .exceptionally(
-            failure -> {
-              logger.error(
-                  "Event loops are still in use; they will stop when the actor system terminates");
-              return null;
-            });
+        .exceptionally(failure -> {
+          logger.error(
+              "Event loops are still in use; they will stop when the actor system terminates");
+          return null;
+        });
   }
 
   private void finish(@Nullable Void nothing, @Nullable Throwable failure) {
@@ -173,11 +172,10 @@ final class HostedShutdown implements NodeShutdown {
   private static CompletableFuture<Done> stop(Step step) {
     return step.stop()
         .get()
-        .exceptionally(
-            failure -> {
-              logger.error("Failed to stop {}", step.what(), failure);
-              return Done.getInstance();
-            })
+        .exceptionally(failure -> {
+          logger.error("Failed to stop {}", step.what(), failure);
+          return Done.getInstance();
+        })
         .toCompletableFuture();
   }
 

@@ -324,12 +324,11 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                         MemoryArea.KEY_INDEXES.bytes(settings),
                         settings.get(ReplicationSettings.BACKGROUND_THREADS)))),
             fileWork);
-    shutdown.onEnd(
-        () -> {
-          if (fileWork.close(Duration.ZERO)) {
-            replicas.abandon();
-          }
-        });
+    shutdown.onEnd(() -> {
+      if (fileWork.close(Duration.ZERO)) {
+        replicas.abandon();
+      }
+    });
     shutdown.onServiceStop(
         "replicas", () -> replicas.close().whenComplete((closed, failure) -> control.close()));
     MetadataMemory metadataMemory = new MetadataMemory(memory, images, replicas, effective);
@@ -412,15 +411,13 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   private static ClosableExecutor fileWork(ActorSystem<?> system, NodeShutdown shutdown) {
     ClosableExecutor work =
         new ClosableExecutor(system.dispatchers().lookup(ActorDispatchers.blockingIo()));
-    shutdown.onEnd(
-        () -> {
-          if (!work.close(FILE_WORK_LIMIT)) {
-            LoggerFactory.getLogger("Node")
-                .warn(
-                    "Log I/O did not finish within {} s; check the disks",
-                    FILE_WORK_LIMIT.toSeconds());
-          }
-        });
+    shutdown.onEnd(() -> {
+      if (!work.close(FILE_WORK_LIMIT)) {
+        LoggerFactory.getLogger("Node")
+            .warn(
+                "Log I/O did not finish within {} s; check the disks", FILE_WORK_LIMIT.toSeconds());
+      }
+    });
     return work;
   }
 
@@ -508,12 +505,11 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   private static List<BoundEndpoint> boundEndpoints(
       SocketServerSettings sockets, SocketServer server) {
     return sockets.listeners().stream()
-        .map(
-            listener ->
-                new BoundEndpoint(
-                    listener.name(),
-                    ANY_ADDRESS.contains(listener.host()) ? "localhost" : listener.host(),
-                    server.port(listener.name())))
+        .map(listener ->
+            new BoundEndpoint(
+                listener.name(),
+                ANY_ADDRESS.contains(listener.host()) ? "localhost" : listener.host(),
+                server.port(listener.name())))
         .toList();
   }
 

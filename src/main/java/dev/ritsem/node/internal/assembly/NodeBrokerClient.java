@@ -84,13 +84,12 @@ final class NodeBrokerClient implements BrokerClient {
     Open added = new Open(response, interval);
     open.add(added);
     setTimer();
-    return response.whenComplete(
-        (done, failure) -> {
-          open.remove(added);
-          if (failure != null) {
-            abandon.run();
-          }
-        });
+    return response.whenComplete((done, failure) -> {
+      open.remove(added);
+      if (failure != null) {
+        abandon.run();
+      }
+    });
   }
 
   @Override

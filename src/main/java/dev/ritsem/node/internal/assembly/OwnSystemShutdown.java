@@ -117,12 +117,11 @@ final class OwnSystemShutdown implements NodeShutdown {
         what,
         () ->
             stop.get()
-                .whenComplete(
-                    (done, failure) -> {
-                      if (failure != null) {
-                        logger.error("Failed to stop {}", what, failure);
-                      }
-                    }));
+                .whenComplete((done, failure) -> {
+                  if (failure != null) {
+                    logger.error("Failed to stop {}", what, failure);
+                  }
+                }));
   }
 
   @Override

@@ -33,12 +33,11 @@ public record ReplicaAwaitingController(
   }
 
   private <R> CompletionStage<R> followed(CompletionStage<R> created) {
-    return created.thenCompose(
-        response ->
-            replicas
-                .following(images.current().version())
-                .toCompletableFuture()
-                .orTimeout(FOLLOW_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((done, late) -> response));
+    return created.thenCompose(response ->
+        replicas
+            .following(images.current().version())
+            .toCompletableFuture()
+            .orTimeout(FOLLOW_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+            .handle((done, late) -> response));
   }
 }

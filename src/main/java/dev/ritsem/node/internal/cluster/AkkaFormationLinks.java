@@ -64,14 +64,13 @@ final class AkkaFormationLinks implements FormationLinks {
 
   private static Optional<MembershipView.Member> member(Member member, boolean reachable) {
     return ClusterRoles.broker(member.getRoles())
-        .map(
-            id ->
-                new MembershipView.Member(
-                    id,
-                    new NodeAddress(
-                        AkkaHosts.plain(member.address().host().get()),
-                        (Integer) member.address().port().get()),
-                    reachable));
+        .map(id ->
+            new MembershipView.Member(
+                id,
+                new NodeAddress(
+                    AkkaHosts.plain(member.address().host().get()),
+                    (Integer) member.address().port().get()),
+                reachable));
   }
 
   @Override

@@ -195,11 +195,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       Parts parts,
       Function<ActorContext<Command>, FormationLinks> links,
       CompletableFuture<Done> joined) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new ClusterFormation(context, timers, parts, links.apply(context), joined)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new ClusterFormation(context, timers, parts, links.apply(context), joined)));
   }
 
   @Override

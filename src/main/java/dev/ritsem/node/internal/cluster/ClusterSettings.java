@@ -225,19 +225,17 @@ public record ClusterSettings(
     NodeAddress address =
         given
             .or(() -> listed)
-            .orElseGet(
-                () ->
-                    NodeAddresses.ofOther(
-                        settings, self, voters.stream().map(VoterAddress::address).toList()));
+            .orElseGet(() ->
+                NodeAddresses.ofOther(
+                    settings, self, voters.stream().map(VoterAddress::address).toList()));
     voters.stream()
         .filter(voter -> voter.address().equals(address) && !voter.id().equals(self))
         .findFirst()
-        .ifPresent(
-            other -> {
-              throw new SettingsException(
-                  "%s is %s, but %s assigns that address to node %s, and this is node %s"
-                      .formatted(ADDRESS, address, VOTERS, other.id(), self));
-            });
+        .ifPresent(other -> {
+          throw new SettingsException(
+              "%s is %s, but %s assigns that address to node %s, and this is node %s"
+                  .formatted(ADDRESS, address, VOTERS, other.id(), self));
+        });
     return new ClusterSettings(
         self,
         address,
@@ -298,11 +296,10 @@ public record ClusterSettings(
     return listeners.stream()
         .filter(listener -> listener.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new SettingsException(
-                    "%s is %s, which is not a client or inter-broker listener"
-                        .formatted(setting, name)));
+        .orElseThrow(() ->
+            new SettingsException(
+                "%s is %s, which is not a client or inter-broker listener"
+                    .formatted(setting, name)));
   }
 
   /** The same settings with other voters. */
@@ -328,10 +325,9 @@ public record ClusterSettings(
   /** The voters in the form that the quorum journal uses. */
   public List<dev.ritsem.broker.metadata.quorum.Voter> quorum() {
     return voters.stream()
-        .map(
-            voter ->
-                new dev.ritsem.broker.metadata.quorum.Voter(
-                    voter.id(), voter.address().hostInUri(), voter.address().port()))
+        .map(voter ->
+            new dev.ritsem.broker.metadata.quorum.Voter(
+                voter.id(), voter.address().hostInUri(), voter.address().port()))
         .toList();
   }
 

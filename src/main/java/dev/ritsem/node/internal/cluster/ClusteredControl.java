@@ -225,12 +225,11 @@ public final class ClusteredControl implements NodeControl {
                 GrownCluster.listenMs(parts.settings(), cluster, parts.directories().clusterId()),
                 this::announced,
                 all ->
-                    blockingIo.execute(
-                        () ->
-                            GrownCluster.rejoin(
-                                all,
-                                new KnownVoters(parts.disk(), parts.settings()),
-                                system::terminate)),
+                    blockingIo.execute(() ->
+                        GrownCluster.rejoin(
+                            all,
+                            new KnownVoters(parts.disk(), parts.settings()),
+                            system::terminate)),
                 parts.observer()::waitingFor));
     DowningByMajority.countVoters(
         system, () -> Set.copyOf(VotersImage.idsIn(parts.images().current(), voters)));

@@ -111,10 +111,8 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
     this.parts = parts;
     this.loops =
         parts.loops().stream()
-            .map(
-                loop ->
-                    new ProgressProbe(
-                        () -> CompletableFuture.runAsync(() -> {}, loop), parts.clock()))
+            .map(loop ->
+                new ProgressProbe(() -> CompletableFuture.runAsync(() -> {}, loop), parts.clock()))
             .toList();
     parts.directories().forEach(directory -> disks.put(directory, new WatchedDisk(directory)));
   }

@@ -38,17 +38,16 @@ final class DiskWatch {
   private static Behavior<LogDirectoryFailed> create(Path metadataDirectory, Runnable leave) {
     return Supervised.resuming(
         "disk-watch",
-        Behaviors.receiveMessage(
-            failed -> {
-              if (!failed.last() && !failed.directory().equals(metadataDirectory)) {
-                return Behaviors.same();
-              }
-              logger.error(
-                  "Log directory {} failed: handing over all leaderships and leaving the cluster; repair the"
-                      + " disk and restart the node",
-                  failed.directory());
-              leave.run();
-              return Behaviors.ignore();
-            }));
+        Behaviors.receiveMessage(failed -> {
+          if (!failed.last() && !failed.directory().equals(metadataDirectory)) {
+            return Behaviors.same();
+          }
+          logger.error(
+              "Log directory {} failed: handing over all leaderships and leaving the cluster; repair the"
+                  + " disk and restart the node",
+              failed.directory());
+          leave.run();
+          return Behaviors.ignore();
+        }));
   }
 }

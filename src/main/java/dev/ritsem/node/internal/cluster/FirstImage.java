@@ -55,11 +55,10 @@ final class FirstImage {
   CompletionStage<String> arrival() {
     CompletableFuture<ClusterImage> first = arrivals.reached(1).toCompletableFuture();
     report(first, 0);
-    return first.thenApply(
-        image -> {
-          observer.waitingFor(List.of());
-          return image.clusterId();
-        });
+    return first.thenApply(image -> {
+      observer.waitingFor(List.of());
+      return image.clusterId();
+    });
   }
 
   private void report(CompletableFuture<ClusterImage> first, int earlierReports) {

@@ -230,10 +230,9 @@ final class FormationCore {
         // Any other member may just have joined through a node whose gossip has not arrived.
         .filter(this::isVoter)
         .filter(other -> other.member() && !view.contains(other.id(), other.address()))
-        .filter(
-            other ->
-                other.voters() > own
-                    || (other.voters() == own && other.id().compareTo(settings.self()) < 0))
+        .filter(other ->
+            other.voters() > own
+                || (other.voters() == own && other.id().compareTo(settings.self()) < 0))
         .max(Comparator.comparingInt(NodeAnnouncement::voters))
         .<Decision>map(other -> new Restart(other, own))
         .orElse(new Stay());
@@ -303,9 +302,8 @@ final class FormationCore {
                 .findFirst();
     return holder
         .filter(address -> !address.equals(from.address()))
-        .map(
-            address ->
-                "node.id %s is already in use by the node at %s".formatted(from.id(), address))
+        .map(address ->
+            "node.id %s is already in use by the node at %s".formatted(from.id(), address))
         .orElse(null);
   }
 

@@ -83,10 +83,8 @@ public final class NodeAddresses {
   private static Optional<NodeAddress> ownListener(Settings settings) {
     return SocketServerSettings.controllerListener(settings)
         .filter(listener -> listener.port() != 0)
-        .map(
-            listener ->
-                new NodeAddress(
-                    listener.everywhere() ? EVERYWHERE : listener.host(), listener.port()));
+        .map(listener ->
+            new NodeAddress(listener.everywhere() ? EVERYWHERE : listener.host(), listener.port()));
   }
 
   private static String host(Listener listener, boolean oneMachine) {

@@ -100,10 +100,9 @@ public interface NodeControl {
   default Optional<String> lostQuorum() {
     return Optional.of(emptyVoters())
         .filter(empty -> !empty.isEmpty())
-        .map(
-            empty ->
-                ResourceReport.lostQuorum(empty.stream().map(BrokerId::value).toList())
-                    + ". "
-                    + ResourceReport.QUORUM_REMEDY);
+        .map(empty ->
+            ResourceReport.lostQuorum(empty.stream().map(BrokerId::value).toList())
+                + ". "
+                + ResourceReport.QUORUM_REMEDY);
   }
 }

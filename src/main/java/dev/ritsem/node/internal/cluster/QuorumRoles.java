@@ -156,9 +156,8 @@ final class QuorumRoles {
     }
     List<NodeAddress> servers = servers(settings);
     return SocketServerSettings.controllerListener(settings)
-        .flatMap(
-            listener ->
-                servers.stream().filter(server -> isAddressOf(listener, server)).findFirst());
+        .flatMap(listener ->
+            servers.stream().filter(server -> isAddressOf(listener, server)).findFirst());
   }
 
   /** Whether the address belongs to this listener of this machine. */

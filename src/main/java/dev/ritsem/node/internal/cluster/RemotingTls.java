@@ -111,14 +111,13 @@ public final class RemotingTls implements SSLEngineProvider {
     return protocols.entrySet().stream()
         .filter(listener -> AUTHENTICATED.contains(listener.getValue()))
         .findFirst()
-        .map(
-            listener ->
-                new RemotingTls(
-                    settings,
-                    listener.getKey(),
-                    listener.getValue(),
-                    !AUTHENTICATED.contains(protocols.values().iterator().next()),
-                    !AUTHENTICATED.containsAll(protocols.values())));
+        .map(listener ->
+            new RemotingTls(
+                settings,
+                listener.getKey(),
+                listener.getValue(),
+                !AUTHENTICATED.contains(protocols.values().iterator().next()),
+                !AUTHENTICATED.containsAll(protocols.values())));
   }
 
   private static List<String> voterHosts(Settings settings) {
@@ -154,11 +153,10 @@ public final class RemotingTls implements SSLEngineProvider {
       List<String> accepted = settings.get(ClusterSettings.INTER_BROKER_ACCEPTED);
       protocols
           .entrySet()
-          .removeIf(
-              listener ->
-                  !listener.getKey().equals(first)
-                      && !AUTHENTICATED.contains(listener.getValue())
-                      && accepted.stream().noneMatch(listener.getKey()::equalsIgnoreCase));
+          .removeIf(listener ->
+              !listener.getKey().equals(first)
+                  && !AUTHENTICATED.contains(listener.getValue())
+                  && accepted.stream().noneMatch(listener.getKey()::equalsIgnoreCase));
       return protocols;
     }
     Map<String, String> ofBrokers = new LinkedHashMap<>();
@@ -172,14 +170,13 @@ public final class RemotingTls implements SSLEngineProvider {
 
   /** Gives the keys to an actor system, which uses them until it ends. */
   public SSLEngineProviderSetup setup(Clock clock) {
-    return SSLEngineProviderSetup.create(
-        system -> {
-          InterBrokerSecurity.watch(dialling, system);
-          InterBrokerSecurity.watch(accepting, system);
-          handshakes = new UnfinishedHandshakes(system, clock);
-          failures = new BoundedLog(LoggerFactory.getLogger(RemotingTls.class), clock);
-          return this;
-        });
+    return SSLEngineProviderSetup.create(system -> {
+      InterBrokerSecurity.watch(dialling, system);
+      InterBrokerSecurity.watch(accepting, system);
+      handshakes = new UnfinishedHandshakes(system, clock);
+      failures = new BoundedLog(LoggerFactory.getLogger(RemotingTls.class), clock);
+      return this;
+    });
   }
 
   /**

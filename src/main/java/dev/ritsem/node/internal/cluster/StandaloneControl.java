@@ -196,11 +196,10 @@ public final class StandaloneControl implements NodeControl {
                 endpoints,
                 settings.optional(NodeIdentity.BROKER_RACK).orElse(null),
                 RegisteredLogDir.of(LogSettings.directories(settings), opened, settings)))
-        .thenApply(
-            registration -> {
-              brokerEpoch = registration.epoch();
-              return Done.getInstance();
-            });
+        .thenApply(registration -> {
+          brokerEpoch = registration.epoch();
+          return Done.getInstance();
+        });
   }
 
   @Override

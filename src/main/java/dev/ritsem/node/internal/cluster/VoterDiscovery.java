@@ -79,10 +79,9 @@ public final class VoterDiscovery extends AbstractBehavior<Command> {
             settings.self(), incarnation, settings.address(), null, false, 0, 0, 0);
     CompletableFuture<List<VoterAddress>> found = new CompletableFuture<>();
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> new VoterDiscovery(context, timers, self, servers, found)));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(
+                timers -> new VoterDiscovery(context, timers, self, servers, found)));
     system.systemActorOf(behavior, ClusterFormation.NAME, Props.empty());
     return found;
   }

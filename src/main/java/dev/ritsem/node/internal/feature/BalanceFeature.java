@@ -172,13 +172,12 @@ public final class BalanceFeature implements Feature {
                                   .get()
                                   .get(BalanceSettings.BUSY_PARTITION)),
                   thread)
-              .exceptionally(
-                  failure -> {
-                    log.info(
-                        "Hot partition detection failed; retrying in a minute: {}",
-                        CompletionCause.of(failure).getMessage());
-                    return null;
-                  }));
+              .exceptionally(failure -> {
+                log.info(
+                    "Hot partition detection failed; retrying in a minute: {}",
+                    CompletionCause.of(failure).getMessage());
+                return null;
+              }));
     }
 
     void wake() {

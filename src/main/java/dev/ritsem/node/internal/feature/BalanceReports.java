@@ -33,11 +33,10 @@ final class BalanceReports {
     return reports
         .tryRun(
             Optional.ofNullable(command), command == null ? Integer.MAX_VALUE : COMMANDS_MAX, work)
-        .orElseGet(
-            () ->
-                CompletableFuture.failedStage(
-                    new WireException(
-                        ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                        "Too many plans are being computed; try again in a few seconds.")));
+        .orElseGet(() ->
+            CompletableFuture.failedStage(
+                new WireException(
+                    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                    "Too many plans are being computed; try again in a few seconds.")));
   }
 }

@@ -59,11 +59,10 @@ public final class HealthFeature implements Feature {
 
   NodeProbes probes(NodeContext node) {
     Lazy<List<LoopProbe>> loops =
-        new Lazy<>(
-            () ->
-                IntStream.range(0, node.machine().eventLoops())
-                    .mapToObj(loop -> probeOf(node, loop))
-                    .toList());
+        new Lazy<>(() ->
+            IntStream.range(0, node.machine().eventLoops())
+                .mapToObj(loop -> probeOf(node, loop))
+                .toList());
     return new NodeProbes() {
       @Override
       public CompletionStage<List<String>> livenessFailures() {

@@ -59,10 +59,9 @@ final class HistoryActor extends AbstractBehavior<HistoryActor.Command> {
   static Behavior<Command> create(
       HistoryRecorder recorder, ImagePublisher images, Controller controller) {
     Behavior<Command> actor =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> new HistoryActor(context, timers, recorder, images, controller)));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(
+                timers -> new HistoryActor(context, timers, recorder, images, controller)));
     return Supervised.restarting("history", actor);
   }
 

@@ -179,11 +179,8 @@ public final class HttpFeature implements Feature {
     url =
         server
             .start()
-            .map(
-                local ->
-                    EVERYWHERE.contains(address.host())
-                        ? withHost(local, advertisedHost(node))
-                        : local)
+            .map(local ->
+                EVERYWHERE.contains(address.host()) ? withHost(local, advertisedHost(node)) : local)
             .orElse("");
     observer.console(server.place());
     if (!url.isEmpty()) {

@@ -84,15 +84,14 @@ public final class InternalTopicsFeature implements Feature {
     Callbacks.logFailure(
         node.controller()
             .ask(request)
-            .exceptionally(
-                failure -> {
-                  log.warn(
-                      "Failed to increase the replication factor of topic {}; retrying"
-                          + " in {} s: {}",
-                      topic.topic(),
-                      INTERVAL.toSeconds(),
-                      CompletionCause.of(failure).getMessage());
-                  return null;
-                }));
+            .exceptionally(failure -> {
+              log.warn(
+                  "Failed to increase the replication factor of topic {}; retrying"
+                      + " in {} s: {}",
+                  topic.topic(),
+                  INTERVAL.toSeconds(),
+                  CompletionCause.of(failure).getMessage());
+              return null;
+            }));
   }
 }

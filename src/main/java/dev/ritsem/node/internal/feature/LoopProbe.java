@@ -36,11 +36,10 @@ final class LoopProbe {
     }
     CompletableFuture<List<String>> inTime =
         next.completeOnTimeout(stalled, msMax, TimeUnit.MILLISECONDS);
-    loop.execute(
-        () -> {
-          queued.set(null);
-          next.complete(List.of());
-        });
+    loop.execute(() -> {
+      queued.set(null);
+      next.complete(List.of());
+    });
     return inTime;
   }
 }

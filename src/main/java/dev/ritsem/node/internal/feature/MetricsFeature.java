@@ -85,10 +85,9 @@ public final class MetricsFeature implements Feature {
                 () ->
                     (int)
                         directories.stream()
-                            .filter(
-                                path ->
-                                    LogSettings.isCordoned(
-                                        node.configuration().effective().get(), path))
+                            .filter(path ->
+                                LogSettings.isCordoned(
+                                    node.configuration().effective().get(), path))
                             .count(),
                 transactions.lateAfterMs(node.settings())));
     node.metrics().add(new DiskSpaceMetrics(node.machine().disk(), directories, node.blockingIo()));

@@ -178,15 +178,14 @@ public record NodeContext(
 
   private static Executor containingErrors(Executor dispatcher) {
     return task ->
-        dispatcher.execute(
-            () -> {
-              try {
-                task.run();
-              } catch (Error e) {
-                log.error("A task failed", e);
-                HeapExhaustion.report(e);
-              }
-            });
+        dispatcher.execute(() -> {
+          try {
+            task.run();
+          } catch (Error e) {
+            log.error("A task failed", e);
+            HeapExhaustion.report(e);
+          }
+        });
   }
 
   /** Runs a task again and again until the node ends, for the first time after the interval. */

@@ -228,14 +228,13 @@ final class NodeServiceContext implements ServiceContext {
   public List<TopicSettingChoice> topicSettings() {
     return new ConfigDescriptions(node.configuration().effective(), List.of())
         .topic(Map.of()).stream()
-            .map(
-                one ->
-                    new TopicSettingChoice(
-                        one.name(),
-                        LetterCase.lower(one.type().name()),
-                        one.value(),
-                        one.documentation(),
-                        Objects.requireNonNull(TopicSettings.find(one.name())).rules()))
+            .map(one ->
+                new TopicSettingChoice(
+                    one.name(),
+                    LetterCase.lower(one.type().name()),
+                    one.value(),
+                    one.documentation(),
+                    Objects.requireNonNull(TopicSettings.find(one.name())).rules()))
             .toList();
   }
 

@@ -36,12 +36,11 @@ public final class QuotaFeature implements Feature {
     ImagePublisher.Subscription subscription =
         node.cluster()
             .images()
-            .subscribe(
-                image -> {
-                  if (quotas.update(ClientQuotasImage.of(image)) || quotas.hasPlugin()) {
-                    slowUpdate.request();
-                  }
-                });
+            .subscribe(image -> {
+              if (quotas.update(ClientQuotasImage.of(image)) || quotas.hasPlugin()) {
+                slowUpdate.request();
+              }
+            });
     node.shutdown().onEnd(subscription::cancel);
     node.metrics().add(quotas);
     node.handlers().addService(services -> services.with(quotas));

@@ -77,9 +77,8 @@ public final class ResourceFeature implements Feature {
             .toList(),
         BrokersImage.of(node.images().current()).active().stream()
             .filter(BrokerRegistration::isDemoted)
-            .map(
-                one ->
-                    new ResourceReport.Demotion(one.id().value(), String.valueOf(one.demotion())))
+            .map(one ->
+                new ResourceReport.Demotion(one.id().value(), String.valueOf(one.demotion())))
             .toList(),
         node.cluster().emptyVoters().get().stream().map(BrokerId::value).toList());
   }

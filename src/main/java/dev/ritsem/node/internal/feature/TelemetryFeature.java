@@ -61,9 +61,8 @@ public final class TelemetryFeature implements Feature {
         HttpRoute.get("/metrics/clients", "Returns client telemetry in Prometheus text format.")
             // It names clients, as the console's view of them.
             .needs(AclOperation.DESCRIBE_CONFIGS)
-            .answer(
-                call ->
-                    MetricsRoutes.reply(receiver.text(VisibleLabels.withoutCache(call.access())))));
+            .answer(call ->
+                MetricsRoutes.reply(receiver.text(VisibleLabels.withoutCache(call.access())))));
   }
 
   private static Uuid newId(NodeContext node) {

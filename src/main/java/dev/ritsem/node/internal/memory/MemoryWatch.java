@@ -154,10 +154,8 @@ public final class MemoryWatch {
         new MemoryShortage(
             reason,
             budget.heaviest(HOLDERS_NAMED).stream()
-                .map(
-                    one ->
-                        "%s: %s MB, mostly %s"
-                            .formatted(one.owner(), one.bytes() >> 20, one.mostly()))
+                .map(one ->
+                    "%s: %s MB, mostly %s".formatted(one.owner(), one.bytes() >> 20, one.mostly()))
                 .toList());
     shortage = found;
     if (isDue(loggedAt, REMEMBERED, now)) {

@@ -243,12 +243,11 @@ record MetadataGrowth(long bytes, long replicaBytes, boolean isAdministration) {
 
   private static MetadataGrowth sum(Stream<MetadataGrowth> parts) {
     return parts
-        .reduce(
-            (one, other) ->
-                new MetadataGrowth(
-                    one.bytes + other.bytes,
-                    one.replicaBytes + other.replicaBytes,
-                    one.isAdministration && other.isAdministration))
+        .reduce((one, other) ->
+            new MetadataGrowth(
+                one.bytes + other.bytes,
+                one.replicaBytes + other.replicaBytes,
+                one.isAdministration && other.isAdministration))
         .orElse(NONE);
   }
 }

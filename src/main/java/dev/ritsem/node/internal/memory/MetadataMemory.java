@@ -105,10 +105,9 @@ public final class MetadataMemory {
     synchronized (this) {
       long ifAllWake = growth.replicaBytes() == 0 || growth.isAdministration() ? 0 : ifAllWakeBytes;
       admit(growth, bytes + ifAllWake)
-          .ifPresent(
-              refusal -> {
-                throw new WireException(ErrorCode.POLICY_VIOLATION, refusal.message());
-              });
+          .ifPresent(refusal -> {
+            throw new WireException(ErrorCode.POLICY_VIOLATION, refusal.message());
+          });
       pendingBytes += bytes;
       keepRoom();
     }

@@ -153,9 +153,8 @@ public final class MetadataRoom implements GrowthLimit {
         && !isInternal(topic)
         && changed.set().entrySet().stream()
             .filter(set -> !RETENTIONS.contains(set.getKey()))
-            .anyMatch(
-                set ->
-                    HeapSize.of(set.getValue()) > HeapSize.of(topic.configs().get(set.getKey())));
+            .anyMatch(set ->
+                HeapSize.of(set.getValue()) > HeapSize.of(topic.configs().get(set.getKey())));
   }
 
   private Optional<String> refusalOfSnapshot(ImageSize size, boolean needsMemory) {

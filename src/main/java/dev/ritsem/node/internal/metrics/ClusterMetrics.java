@@ -309,12 +309,11 @@ final class ClusterMetrics {
 
       group.partitions().stream()
           .collect(Collectors.groupingBy(PartitionLag::topic, TreeMap::new, Collectors.toList()))
-          .forEach(
-              (topic, partitions) -> {
-                if (partitions.stream().anyMatch(PartitionLag::hasOffset)) {
-                  topics.add(new TopicLag(group.group(), topic, partitions));
-                }
-              });
+          .forEach((topic, partitions) -> {
+            if (partitions.stream().anyMatch(PartitionLag::hasOffset)) {
+              topics.add(new TopicLag(group.group(), topic, partitions));
+            }
+          });
     }
     return topics;
   }

@@ -45,10 +45,9 @@ public final class MetricsRoutes {
 
   private static CompletionStage<HttpReply> scrape(
       HttpCall call, ClusterMetrics cluster, NewestResult<Reading> newest) {
-    return newest.during(
-        () ->
-            call.after(cluster.read().thenAccept(newest::keep))
-                .thenApply(kept -> reply(newest.get().text(new VisibleLabels(call.access())))));
+    return newest.during(() ->
+        call.after(cluster.read().thenAccept(newest::keep))
+            .thenApply(kept -> reply(newest.get().text(new VisibleLabels(call.access())))));
   }
 
   /** The response with a text. */

@@ -124,9 +124,8 @@ public final class KafkaRelease {
     }
     if (!controls) {
       SocketServerSettings.controllerListener(settings)
-          .ifPresent(
-              listener ->
-                  missing.add("not in listeners and advertised.listeners: " + listener.name()));
+          .ifPresent(listener ->
+              missing.add("not in listeners and advertised.listeners: " + listener.name()));
     }
     if (settings.get(ClusterSettings.VOTERS).isEmpty() && voters.isEmpty()) {
       missing.add("%s=%s@%s:%s".formatted(ClusterSettings.VOTERS, self, own.host(), own.port()));

@@ -299,12 +299,11 @@ public final class KafkaTakeover {
     taken.findings().stream()
         .filter(KraftTakeover.Finding::prevents)
         .findFirst()
-        .ifPresent(
-            finding -> {
-              throw new NodeStartException(
-                  "Cannot take over the Kafka node with its metadata in %s: %s: %s"
-                      .formatted(metadataDirectory, finding.subject(), finding.text()));
-            });
+        .ifPresent(finding -> {
+          throw new NodeStartException(
+              "Cannot take over the Kafka node with its metadata in %s: %s: %s"
+                  .formatted(metadataDirectory, finding.subject(), finding.text()));
+        });
     return new FirstMetadata(
         taken.events(), new KafkaMetadataEnd(taken.epoch(), taken.endOffset()));
   }

@@ -31,12 +31,11 @@ final class TierCheck {
     return problem == null
         ? List.of()
         : tiered.stream()
-            .map(
-                topic ->
-                    new Finding(
-                        true,
-                        "topic " + topic.name(),
-                        "its old records are in remote storage, " + problem))
+            .map(topic ->
+                new Finding(
+                    true,
+                    "topic " + topic.name(),
+                    "its old records are in remote storage, " + problem))
             .toList();
   }
 

@@ -148,10 +148,8 @@ final class VoterRelease {
   /** Kafka has the voters in its log (KIP-853), so its settings need not name them. */
   private List<KraftVoter> voters() {
     return ClusterSettings.controllerEndpoints(settings, self).entrySet().stream()
-        .map(
-            voter ->
-                new KraftVoter(
-                    voter.getKey().value(), directoryOf(voter.getKey()), voter.getValue()))
+        .map(voter ->
+            new KraftVoter(voter.getKey().value(), directoryOf(voter.getKey()), voter.getValue()))
         .toList();
   }
 

@@ -36,15 +36,14 @@ record ActionBody(JsonNode json) {
    */
   Optional<Integer> number(String name) {
     return optionalText(name)
-        .map(
-            text -> {
-              try {
-                return Integer.valueOf(text);
-              } catch (NumberFormatException e) {
-                throw HttpException.badRequest(
-                    "%s must be a whole number, not '%s'.".formatted(name, text));
-              }
-            });
+        .map(text -> {
+          try {
+            return Integer.valueOf(text);
+          } catch (NumberFormatException e) {
+            throw HttpException.badRequest(
+                "%s must be a whole number, not '%s'.".formatted(name, text));
+          }
+        });
   }
 
   /** The members of an object; those with the value null have none. */
@@ -52,10 +51,9 @@ record ActionBody(JsonNode json) {
     Map<String, @Nullable String> texts = new LinkedHashMap<>();
     json.path(name)
         .fields()
-        .forEachRemaining(
-            field ->
-                texts.put(
-                    field.getKey(), field.getValue().isNull() ? null : field.getValue().asText()));
+        .forEachRemaining(field ->
+            texts.put(
+                field.getKey(), field.getValue().isNull() ? null : field.getValue().asText()));
     return texts;
   }
 }

@@ -129,11 +129,10 @@ record ClusterUsers(
         .describeAcls(AclBindingFilter.ANY)
         .thenApply(
             all -> all.stream().collect(Collectors.groupingBy(acl -> acl.entry().principal())))
-        .exceptionallyCompose(
-            failure ->
-                CompletionCause.of(failure) instanceof SecurityDisabledException
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            CompletionCause.of(failure) instanceof SecurityDisabledException
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -146,16 +145,14 @@ record ClusterUsers(
         .describeClientQuotas(
             ClientQuotaFilter.containsOnly(
                 List.of(ClientQuotaFilterComponent.ofEntityType(ClientQuotaEntity.USER))))
-        .thenApply(
-            all -> {
-              Map<String, Map<String, Double>> quotas = new HashMap<>();
-              all.forEach(
-                  (entity, values) ->
-                      quotas.put(
-                          Objects.requireNonNullElse(
-                              entity.entries().get(ClientQuotaEntity.USER), EVERYBODY),
-                          values));
-              return quotas;
-            });
+        .thenApply(all -> {
+          Map<String, Map<String, Double>> quotas = new HashMap<>();
+          all.forEach((entity, values) ->
+              quotas.put(
+                  Objects.requireNonNullElse(
+                      entity.entries().get(ClientQuotaEntity.USER), EVERYBODY),
+                  values));
+          return quotas;
+        });
   }
 }

@@ -118,15 +118,14 @@ final class ConnectorActions {
         (call, cluster) -> {
           String name = call.part("connector");
           return find(cluster, name)
-              .thenCompose(
-                  connector ->
-                      atWorker(
-                          cluster,
-                          verb + " " + ShellWords.quote(name),
-                          worker -> {
-                            command.send(worker, connector);
-                            return outcome(name, done);
-                          }));
+              .thenCompose(connector ->
+                  atWorker(
+                      cluster,
+                      verb + " " + ShellWords.quote(name),
+                      worker -> {
+                        command.send(worker, connector);
+                        return outcome(name, done);
+                      }));
         });
   }
 
@@ -195,14 +194,13 @@ final class ConnectorActions {
     return known.connectors().stream()
         .filter(one -> one.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                known.missing().isEmpty()
-                    ? HttpException.notFound("connector " + name)
-                    : new HttpException(
-                        HttpURLConnection.HTTP_UNAVAILABLE,
-                        "connector %s may exist, but is not among those that could be read (%s)"
-                            .formatted(name, known.missing())));
+        .orElseThrow(() ->
+            known.missing().isEmpty()
+                ? HttpException.notFound("connector " + name)
+                : new HttpException(
+                    HttpURLConnection.HTTP_UNAVAILABLE,
+                    "connector %s may exist, but is not among those that could be read (%s)"
+                        .formatted(name, known.missing())));
   }
 
   /**

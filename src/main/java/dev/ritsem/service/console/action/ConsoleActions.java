@@ -178,18 +178,16 @@ public final class ConsoleActions {
     CompletionStage<HttpCall> begun = CompletableFuture.completedFuture(call);
     return begun
         .thenCompose(requested -> action.work().run(requested, cluster(requested.access())))
-        .handle(
-            (outcome, failure) -> {
-              if (failure == null) {
-                return CompletableFuture.completedFuture(outcome);
-              }
-              HttpException fault = ActionFaults.explain(failure, call, action.permission());
-              return CompletableFuture.<Outcome>failedFuture(fault == null ? failure : fault);
-            })
+        .handle((outcome, failure) -> {
+          if (failure == null) {
+            return CompletableFuture.completedFuture(outcome);
+          }
+          HttpException fault = ActionFaults.explain(failure, call, action.permission());
+          return CompletableFuture.<Outcome>failedFuture(fault == null ? failure : fault);
+        })
         .thenCompose(result -> result)
-        .thenCompose(
-            outcome ->
-                record(outcome.change(), call.access()).thenApply(recorded -> reply(outcome)));
+        .thenCompose(outcome ->
+            record(outcome.change(), call.access()).thenApply(recorded -> reply(outcome)));
   }
 
   private static HttpReply reply(Outcome outcome) {
@@ -221,14 +219,13 @@ public final class ConsoleActions {
     return parts
         .node()
         .record(new RecordedChange(0, nowMs, change.kind(), change.subject(), text, client))
-        .exceptionally(
-            failure -> {
-              log.warn(
-                  "Could not record a change in the history: {} {}",
-                  change.subject(),
-                  change.text(),
-                  failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          log.warn(
+              "Could not record a change in the history: {} {}",
+              change.subject(),
+              change.text(),
+              failure);
+          return null;
+        });
   }
 }

@@ -102,13 +102,12 @@ final class GroupActions {
     return cluster
         .admin()
         .removeGroupMember(group, member)
-        .thenApply(
-            done ->
-                Outcome.recorded(
-                    "Removed the member from %s.".formatted(group),
-                    "group",
-                    group,
-                    "member %s removed".formatted(member)));
+        .thenApply(done ->
+            Outcome.recorded(
+                "Removed the member from %s.".formatted(group),
+                "group",
+                group,
+                "member %s removed".formatted(member)));
   }
 
   private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {
@@ -116,9 +115,8 @@ final class GroupActions {
     return cluster
         .admin()
         .deleteConsumerGroup(group)
-        .thenApply(
-            done ->
-                Outcome.recorded("Deleted group %s.".formatted(group), "group", group, "deleted"));
+        .thenApply(done ->
+            Outcome.recorded("Deleted group %s.".formatted(group), "group", group, "deleted"));
   }
 
   /**

@@ -56,17 +56,12 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
         .listConsumerGroupOffsets(group)
         .thenCompose(committed -> partitions(admin, committed.keySet()))
         .thenCompose(partitions -> admin.planOffsetReset(group, partitions, target))
-        .thenApply(
-            changes ->
-                changes.stream()
-                    .map(
-                        one ->
-                            new Step(
-                                one.partition().topic(),
-                                one.partition().partition(),
-                                one.from(),
-                                one.to()))
-                    .toList());
+        .thenApply(changes ->
+            changes.stream()
+                .map(one ->
+                    new Step(
+                        one.partition().topic(), one.partition().partition(), one.from(), one.to()))
+                .toList());
   }
 
   private OffsetTarget target() {

@@ -98,14 +98,13 @@ final class RecordActions {
                     call.owner(),
                     content.bytesWhileWritten(),
                     () -> cluster.writer().write(topic, partition, content)))
-        .thenApply(
-            place ->
-                Outcome.recorded(
-                    "Written to %s.".formatted(place),
-                    KIND,
-                    topic,
-                    "1 record written to partition %s, offset %s"
-                        .formatted(place.partition(), place.offset())));
+        .thenApply(place ->
+            Outcome.recorded(
+                "Written to %s.".formatted(place),
+                KIND,
+                topic,
+                "1 record written to partition %s, offset %s"
+                    .formatted(place.partition(), place.offset())));
   }
 
   private static CompletionStage<@Nullable ByteBuffer> value(
@@ -114,10 +113,9 @@ final class RecordActions {
         ? cluster
             .withSchema(
                 topic, schema -> schema.encode(value.asText(), cluster.parts().node().clock()))
-            .thenApply(
-                encoded ->
-                    encoded.orElseThrow(
-                        () -> new InvalidRequestException("The topic no longer has a schema.")))
+            .thenApply(encoded ->
+                encoded.orElseThrow(
+                    () -> new InvalidRequestException("The topic no longer has a schema.")))
         : CompletableFuture.completedFuture(bytes(value));
   }
 

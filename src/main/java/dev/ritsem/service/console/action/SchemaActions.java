@@ -59,15 +59,13 @@ final class SchemaActions {
         .registry()
         .call(
             "POST /subjects/{subject}/versions", Map.of("subject", subject), Map.of(), call.json())
-        .thenApply(
-            schema ->
-                Outcome.recorded(
-                    "Registered %s version %s with ID %s."
-                        .formatted(
-                            subject, schema.path("version").asInt(), schema.path("id").asInt()),
-                    "schema",
-                    subject,
-                    "version %s registered".formatted(schema.path("version").asInt())));
+        .thenApply(schema ->
+            Outcome.recorded(
+                "Registered %s version %s with ID %s."
+                    .formatted(subject, schema.path("version").asInt(), schema.path("id").asInt()),
+                "schema",
+                subject,
+                "version %s registered".formatted(schema.path("version").asInt())));
   }
 
   private static CompletionStage<Outcome> changeCompatibility(HttpCall call, UserCluster cluster) {
@@ -80,13 +78,12 @@ final class SchemaActions {
             Map.of("subject", subject),
             Map.of(),
             JsonNodeFactory.instance.objectNode().put("compatibility", level))
-        .thenApply(
-            config ->
-                Outcome.recorded(
-                    "Set the compatibility level of %s to %s.".formatted(subject, level),
-                    "schema",
-                    subject,
-                    "compatibility level set to " + level));
+        .thenApply(config ->
+            Outcome.recorded(
+                "Set the compatibility level of %s to %s.".formatted(subject, level),
+                "schema",
+                subject,
+                "compatibility level set to " + level));
   }
 
   private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {
@@ -95,12 +92,11 @@ final class SchemaActions {
         .registry()
         .call("DELETE /subjects/{subject}", Map.of("subject", subject), Map.of(), NullNode.instance)
         .thenApply(JsonNode::size)
-        .thenApply(
-            versions ->
-                Outcome.recorded(
-                    "Deleted %s, versions: %s.".formatted(subject, versions),
-                    "schema",
-                    subject,
-                    "deleted, versions: %s".formatted(versions)));
+        .thenApply(versions ->
+            Outcome.recorded(
+                "Deleted %s, versions: %s.".formatted(subject, versions),
+                "schema",
+                subject,
+                "deleted, versions: %s".formatted(versions)));
   }
 }

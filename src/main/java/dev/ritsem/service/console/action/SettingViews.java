@@ -40,13 +40,12 @@ final class SettingViews {
     return cluster
         .admin()
         .describeCluster()
-        .thenCompose(
-            described -> {
-              if (described.brokers().stream().noneMatch(node -> node.idString().equals(id))) {
-                throw new HttpException(404, "Node %s does not exist or is down.".formatted(id));
-              }
-              return describe(cluster, ConfigResource.Type.BROKER, id);
-            });
+        .thenCompose(described -> {
+          if (described.brokers().stream().noneMatch(node -> node.idString().equals(id))) {
+            throw new HttpException(404, "Node %s does not exist or is down.".formatted(id));
+          }
+          return describe(cluster, ConfigResource.Type.BROKER, id);
+        });
   }
 
   private static CompletionStage<List<SettingRow>> describe(
@@ -54,11 +53,10 @@ final class SettingViews {
     return cluster
         .admin()
         .describeConfig(new ConfigResource(type, name))
-        .thenApply(
-            config ->
-                config.entries().stream()
-                    .map(SettingRow::of)
-                    .sorted(Comparator.comparing(SettingRow::name))
-                    .toList());
+        .thenApply(config ->
+            config.entries().stream()
+                .map(SettingRow::of)
+                .sorted(Comparator.comparing(SettingRow::name))
+                .toList());
   }
 }

@@ -95,11 +95,10 @@ final class TopicActions {
     List<AlterConfigOp> changes = new ArrayList<>();
     ActionBody.of(call)
         .texts("settings")
-        .forEach(
-            (name, value) ->
-                changes.add(
-                    new AlterConfigOp(
-                        new ConfigEntry(name, value), value == null ? OpType.DELETE : OpType.SET)));
+        .forEach((name, value) ->
+            changes.add(
+                new AlterConfigOp(
+                    new ConfigEntry(name, value), value == null ? OpType.DELETE : OpType.SET)));
     if (changes.isEmpty()) {
       throw HttpException.badRequest(
           "Specify the settings, for example {\"settings\":{\"retention.ms\":\"1000\"}}.");
@@ -123,23 +122,21 @@ final class TopicActions {
   private static CompletionStage<Outcome> empty(HttpCall call, UserCluster cluster) {
     String topic = call.part("topic");
     return records(cluster, topic)
-        .thenCompose(
-            before -> {
-              Map<TopicPartition, Long> all = new HashMap<>();
-              before.keySet().forEach(partition -> all.put(partition, ALL));
-              return cluster
-                  .admin()
-                  .deleteRecords(all)
-                  .exceptionallyCompose(
-                      failure -> CompletableFuture.failedStage(explainRefusal(failure, topic)))
-                  .thenApply(
-                      left -> {
-                        String text =
-                            String.format(Locale.ROOT, "%,d records deleted", sum(before.values()));
-                        return Outcome.recorded(
-                            "Emptied %s: %s.".formatted(topic, text), "records", topic, text);
-                      });
-            });
+        .thenCompose(before -> {
+          Map<TopicPartition, Long> all = new HashMap<>();
+          before.keySet().forEach(partition -> all.put(partition, ALL));
+          return cluster
+              .admin()
+              .deleteRecords(all)
+              .exceptionallyCompose(
+                  failure -> CompletableFuture.failedStage(explainRefusal(failure, topic)))
+              .thenApply(left -> {
+                String text =
+                    String.format(Locale.ROOT, "%,d records deleted", sum(before.values()));
+                return Outcome.recorded(
+                    "Emptied %s: %s.".formatted(topic, text), "records", topic, text);
+              });
+        });
   }
 
   /** A DeleteRecords response has no error message. */
@@ -182,16 +179,15 @@ final class TopicActions {
     return cluster
         .admin()
         .describeTopic(topic)
-        .thenCompose(
-            described -> {
-              List<TopicPartition> partitions =
-                  described.partitions().stream()
-                      .map(one -> new TopicPartition(topic, one.partition()))
-                      .toList();
-              return offsets(cluster, partitions, OffsetQuery.earliest())
-                  .thenCombine(
-                      offsets(cluster, partitions, OffsetQuery.latest()), TopicActions::between);
-            });
+        .thenCompose(described -> {
+          List<TopicPartition> partitions =
+              described.partitions().stream()
+                  .map(one -> new TopicPartition(topic, one.partition()))
+                  .toList();
+          return offsets(cluster, partitions, OffsetQuery.earliest())
+              .thenCombine(
+                  offsets(cluster, partitions, OffsetQuery.latest()), TopicActions::between);
+        });
   }
 
   private static CompletionStage<Map<TopicPartition, OffsetAndTimestamp>> offsets(
@@ -205,10 +201,9 @@ final class TopicActions {
       Map<TopicPartition, OffsetAndTimestamp> starts,
       Map<TopicPartition, OffsetAndTimestamp> ends) {
     Map<TopicPartition, Long> records = new HashMap<>();
-    starts.forEach(
-        (partition, start) ->
-            records.put(
-                partition, Objects.requireNonNull(ends.get(partition)).offset() - start.offset()));
+    starts.forEach((partition, start) ->
+        records.put(
+            partition, Objects.requireNonNull(ends.get(partition)).offset() - start.offset()));
     return records;
   }
 
@@ -225,17 +220,15 @@ final class TopicActions {
     return cluster
         .admin()
         .describeConfig(new ConfigResource(ConfigResource.Type.TOPIC, call.part("topic")))
-        .thenApply(
-            config -> {
-              Map<String, String> before =
-                  config.entries().stream()
-                      .filter(entry -> entry.value() != null)
-                      .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
-              return Stream.concat(given.keySet().stream(), reset.stream())
-                  .filter(
-                      name -> RetentionChanges.deletesRecords(name, given.get(name), before, given))
-                  .sorted()
-                  .toList();
-            });
+        .thenApply(config -> {
+          Map<String, String> before =
+              config.entries().stream()
+                  .filter(entry -> entry.value() != null)
+                  .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+          return Stream.concat(given.keySet().stream(), reset.stream())
+              .filter(name -> RetentionChanges.deletesRecords(name, given.get(name), before, given))
+              .sorted()
+              .toList();
+        });
   }
 }

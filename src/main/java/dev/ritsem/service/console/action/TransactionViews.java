@@ -84,16 +84,15 @@ final class TransactionViews {
     return admin
         .listTransactionsByBroker(options)
         .thenCompose(byNode -> gather(byNode, "node ", missing))
-        .thenApply(
-            lists ->
-                lists.stream()
-                    .flatMap(List::stream)
-                    .sorted(
-                        Comparator.comparing(
-                                (TransactionListing one) -> one.state() != TransactionState.ONGOING)
-                            .thenComparing(TransactionListing::transactionalId))
-                    .map(TransactionListing::transactionalId)
-                    .toList())
+        .thenApply(lists ->
+            lists.stream()
+                .flatMap(List::stream)
+                .sorted(
+                    Comparator.comparing(
+                            (TransactionListing one) -> one.state() != TransactionState.ONGOING)
+                        .thenComparing(TransactionListing::transactionalId))
+                .map(TransactionListing::transactionalId)
+                .toList())
         .thenCompose(ids -> describe(admin, ids, missing));
   }
 
@@ -121,16 +120,15 @@ final class TransactionViews {
               .thenApply(Optional::of)
               .toCompletableFuture()
               .orTimeout(COORDINATOR_TIMEOUT_S, TimeUnit.SECONDS)
-              .exceptionally(
-                  failure -> {
-                    if (CompletionCause.of(failure) instanceof HttpException refusal) {
-                      throw refusal;
-                    }
-                    String reason = CompletionCause.of(failure).getMessage();
-                    missing.add(
-                        kind + request.getKey() + ": " + (reason == null ? "timed out" : reason));
-                    return Optional.empty();
-                  });
+              .exceptionally(failure -> {
+                if (CompletionCause.of(failure) instanceof HttpException refusal) {
+                  throw refusal;
+                }
+                String reason = CompletionCause.of(failure).getMessage();
+                missing.add(
+                    kind + request.getKey() + ": " + (reason == null ? "timed out" : reason));
+                return Optional.empty();
+              });
       all =
           all.thenCombine(
               result,

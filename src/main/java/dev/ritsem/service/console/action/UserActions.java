@@ -98,14 +98,13 @@ final class UserActions {
     return cluster
         .admin()
         .describeUsers(List.of(user))
-        .thenCompose(
-            known -> {
-              if (known.containsKey(user)) {
-                throw HttpException.badRequest(
-                    "User %s already exists. Choose another name.".formatted(user));
-              }
-              return cluster.admin().setPassword(user, password);
-            })
+        .thenCompose(known -> {
+          if (known.containsKey(user)) {
+            throw HttpException.badRequest(
+                "User %s already exists. Choose another name.".formatted(user));
+          }
+          return cluster.admin().setPassword(user, password);
+        })
         .thenApply(done -> Outcome.of("Created user %s.".formatted(user)));
   }
 
@@ -124,10 +123,9 @@ final class UserActions {
     return cluster
         .admin()
         .setPassword(user, password(call, ActionBody.of(call)))
-        .thenApply(
-            done ->
-                Outcome.of(
-                    "Changed the password of %s. Existing connections stay open.".formatted(user)));
+        .thenApply(done ->
+            Outcome.of(
+                "Changed the password of %s. Existing connections stay open.".formatted(user)));
   }
 
   private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {

@@ -101,9 +101,8 @@ final class ConsumerRequests {
     // Even a read without records may have passed markers and aborted transactions.
     return reply.isEmptyList()
         ? consumer.confirmRead()
-        : delivered.thenCompose(
-            isDelivered ->
-                isDelivered ? consumer.confirmRead() : CompletableFuture.completedFuture(null));
+        : delivered.thenCompose(isDelivered ->
+            isDelivered ? consumer.confirmRead() : CompletableFuture.completedFuture(null));
   }
 
   private CompletionStage<Void> refreshIfDue() {
@@ -141,17 +140,16 @@ final class ConsumerRequests {
 
   private static List<Map<String, Object>> described(Map<TopicPartition, Long> offsets) {
     return offsets.entrySet().stream()
-        .map(
-            one ->
-                Map.<String, Object>of(
-                    "topic",
-                    one.getKey().topic(),
-                    "partition",
-                    one.getKey().partition(),
-                    "offset",
-                    one.getValue(),
-                    "metadata",
-                    ""))
+        .map(one ->
+            Map.<String, Object>of(
+                "topic",
+                one.getKey().topic(),
+                "partition",
+                one.getKey().partition(),
+                "offset",
+                one.getValue(),
+                "metadata",
+                ""))
         .toList();
   }
 
@@ -242,9 +240,8 @@ final class ConsumerRequests {
             .thenApplyAsync(
                 topics ->
                     topics.stream()
-                        .filter(
-                            topic ->
-                                user.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic))
+                        .filter(topic ->
+                            user.allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic))
                         .collect(Collectors.toSet()),
                 parts.threads().of(user.account()));
   }

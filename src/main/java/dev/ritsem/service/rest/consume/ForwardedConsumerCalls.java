@@ -137,11 +137,10 @@ public final class ForwardedConsumerCalls {
   /** Ends the calls that no node asks about any more. Must be called regularly. */
   public void expire() {
     long now = clock.nanoTime();
-    calls.forEach(
-        (id, call) -> {
-          if (now - call.askedNanos >= SILENCE_MAX.toNanos()) {
-            end(id, false);
-          }
-        });
+    calls.forEach((id, call) -> {
+      if (now - call.askedNanos >= SILENCE_MAX.toNanos()) {
+        end(id, false);
+      }
+    });
   }
 }

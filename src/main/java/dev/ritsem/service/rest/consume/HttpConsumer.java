@@ -151,10 +151,8 @@ public final class HttpConsumer {
     return wanted
         .get()
         .thenApply(this::existing)
-        .thenCompose(
-            names ->
-                (topics == null ? join(names) : done(null))
-                    .thenCompose(joined -> resubscribe(names)))
+        .thenCompose(names ->
+            (topics == null ? join(names) : done(null)).thenCompose(joined -> resubscribe(names)))
         .thenRun(() -> topics = wanted);
   }
 
@@ -173,11 +171,10 @@ public final class HttpConsumer {
 
   private CompletionStage<Void> replaceMember(Supplier<PolledGroupMember> next) {
     return close()
-        .thenRun(
-            () -> {
-              requireNotAborted();
-              use(next.get());
-            });
+        .thenRun(() -> {
+          requireNotAborted();
+          use(next.get());
+        });
   }
 
   /** Follows the topics that match the pattern now, and asks the group for news. */
@@ -261,9 +258,8 @@ public final class HttpConsumer {
         ? done(noRecords(bytesMax))
         : current
             .autoCommit()
-            .thenCompose(
-                committed ->
-                    parts.reader().inTurn(account, peak -> readInTurn(check, bytesMax, peak)));
+            .thenCompose(committed ->
+                parts.reader().inTurn(account, peak -> readInTurn(check, bytesMax, peak)));
   }
 
   private CompletionStage<ConsumedRecords> readInTurn(
@@ -272,12 +268,11 @@ public final class HttpConsumer {
     ConsumedRecords records = noRecords(bytesMax);
     return current
         .readableNow()
-        .thenCompose(
-            positions ->
-                check
-                    .apply(positions.keySet())
-                    .thenCompose(allowed -> poll(positions, records).run(peak))
-                    .thenCompose(reached -> current.offer(positions, reached)))
+        .thenCompose(positions ->
+            check
+                .apply(positions.keySet())
+                .thenCompose(allowed -> poll(positions, records).run(peak))
+                .thenCompose(reached -> current.offer(positions, reached)))
         .thenApply(areOwn -> areOwn ? records : noRecords(bytesMax));
   }
 
@@ -305,13 +300,12 @@ public final class HttpConsumer {
   CompletionStage<Void> seek(Map<TopicPartition, Long> offsets) {
     PolledGroupMember current = member();
     return (current == null ? done(offsets.isEmpty()) : current.seek(offsets))
-        .thenAccept(
-            areAssigned -> {
-              if (!areAssigned) {
-                throw HttpException.badRequest(
-                    "not all of these partitions are assigned to the consumer");
-              }
-            });
+        .thenAccept(areAssigned -> {
+          if (!areAssigned) {
+            throw HttpException.badRequest(
+                "not all of these partitions are assigned to the consumer");
+          }
+        });
   }
 
   /**

@@ -55,11 +55,8 @@ public final class LocalConsumers {
     // the connection has closed.
     RequestAccess kept = user.detached();
     return CompletableFuture.completedFuture(call)
-        .thenCompose(
-            one ->
-                one.body().isEmpty()
-                    ? askLater(one, kept, delivered)
-                    : charged(one, kept, delivered))
+        .thenCompose(one ->
+            one.body().isEmpty() ? askLater(one, kept, delivered) : charged(one, kept, delivered))
         .exceptionally(Reply::of);
   }
 
@@ -69,10 +66,9 @@ public final class LocalConsumers {
     long characters =
         Stream.of(call.group(), call.instance(), call.accepted()).mapToLong(String::length).sum();
     return CompletableFuture.completedFuture(FORWARDED_BYTES + Character.BYTES * characters)
-        .thenCompose(
-            bytes ->
-                new UserMemory(parts.memory())
-                    .during(user.account(), bytes, () -> answer(call, user, delivered)))
+        .thenCompose(bytes ->
+            new UserMemory(parts.memory())
+                .during(user.account(), bytes, () -> answer(call, user, delivered)))
         .exceptionally(Reply::of);
   }
 

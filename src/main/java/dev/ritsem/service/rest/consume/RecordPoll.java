@@ -55,11 +55,10 @@ final class RecordPoll {
   CompletionStage<Map<TopicPartition, Long>> run(PeakMemory memory) {
     return reader
         .offsets(positions.keySet(), TopicReader.END)
-        .thenCompose(
-            found -> {
-              ends = found;
-              return read(positions.entrySet().stream().filter(this::needsFetch).toList(), memory);
-            })
+        .thenCompose(found -> {
+          ends = found;
+          return read(positions.entrySet().stream().filter(this::needsFetch).toList(), memory);
+        })
         .thenApply(done -> reached);
   }
 
@@ -92,20 +91,18 @@ final class RecordPoll {
             partition, starts.get(0).getValue(), Math.max(1, records.room()), memory, this::inflate)
         .thenCompose(
             read -> records.prepare(read).thenApplyAsync(prepared -> add(partition, read), threads))
-        .thenCompose(
-            hasRoom ->
-                hasRoom
-                    ? readMore(starts.subList(1, starts.size()), memory)
-                    : CompletableFuture.completedFuture(null));
+        .thenCompose(hasRoom ->
+            hasRoom
+                ? readMore(starts.subList(1, starts.size()), memory)
+                : CompletableFuture.completedFuture(null));
   }
 
   private void inflate(Runnable task) {
-    threads.execute(
-        () -> {
-          TimeSlice time = new TimeSlice(clock, leftNanos);
-          task.run();
-          leftNanos = time.leftNanos();
-        });
+    threads.execute(() -> {
+      TimeSlice time = new TimeSlice(clock, leftNanos);
+      task.run();
+      leftNanos = time.leftNanos();
+    });
   }
 
   /** Returns whether all records have fitted, and time is left. */
@@ -127,10 +124,9 @@ final class RecordPoll {
       List<Map.Entry<TopicPartition, Long>> starts, PeakMemory memory) {
     return CompletableFuture.completedFuture(starts)
         .thenCompose(rest -> read(rest, memory))
-        .exceptionallyCompose(
-            failure ->
-                records.isEmpty()
-                    ? CompletableFuture.failedStage(failure)
-                    : CompletableFuture.completedFuture(null));
+        .exceptionallyCompose(failure ->
+            records.isEmpty()
+                ? CompletableFuture.failedStage(failure)
+                : CompletableFuture.completedFuture(null));
   }
 }

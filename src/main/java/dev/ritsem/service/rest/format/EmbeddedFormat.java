@@ -102,15 +102,13 @@ public enum EmbeddedFormat {
     return Stream.of(values())
         .filter(format -> format.type().equals(plain))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new HttpException(
-                    UNSUPPORTED_TYPE,
-                    "records must be sent as %s, not %s"
-                        .formatted(
-                            String.join(
-                                ", ", Stream.of(values()).map(EmbeddedFormat::type).toList()),
-                            plain)));
+        .orElseThrow(() ->
+            new HttpException(
+                UNSUPPORTED_TYPE,
+                "records must be sent as %s, not %s"
+                    .formatted(
+                        String.join(", ", Stream.of(values()).map(EmbeddedFormat::type).toList()),
+                        plain)));
   }
 
   /** The schemas of a body whose records have some; null if they have none. */
@@ -133,11 +131,9 @@ public enum EmbeddedFormat {
     return Stream.of(values())
         .filter(format -> LetterCase.lower(format.name()).equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                HttpException.badRequest(
-                    "format must be binary, json, text, avro, jsonschema or protobuf, not "
-                        + name));
+        .orElseThrow(() ->
+            HttpException.badRequest(
+                "format must be binary, json, text, avro, jsonschema or protobuf, not " + name));
   }
 
   /**

@@ -140,13 +140,12 @@ public final class SchemaEncoder {
     return requests
         .acquireWhenFree(owner, REQUESTS_OF_USER_MAX, threads)
         .thenCompose(acquired -> encoding.next())
-        .whenComplete(
-            (encoded, failure) -> {
-              encoding.keyMemory.close();
-              encoding.valueMemory.close();
-              encoding.doneMemory.close();
-              requests.release(owner, 1);
-            });
+        .whenComplete((encoded, failure) -> {
+          encoding.keyMemory.close();
+          encoding.valueMemory.close();
+          encoding.doneMemory.close();
+          requests.release(owner, 1);
+        });
   }
 
   /**
@@ -225,14 +224,13 @@ public final class SchemaEncoder {
           .whenComplete((parsing, failure) -> workedNanos += clock.nanoTime() - begun)
           .thenCompose(parsing -> finder.threads().attempt(() -> parse(parsing)))
           .thenApply(schema -> new Lookup(choice, version, schema, null))
-          .exceptionallyCompose(
-              failure ->
-                  CompletableFuture.failedFuture(
-                      CompletionCause.of(failure) instanceof IllegalArgumentException invalid
-                          ? SchemaFinder.unusable(
-                              "schema %s cannot be used: %s"
-                                  .formatted(version.id(), invalid.getMessage()))
-                          : failure));
+          .exceptionallyCompose(failure ->
+              CompletableFuture.failedFuture(
+                  CompletionCause.of(failure) instanceof IllegalArgumentException invalid
+                      ? SchemaFinder.unusable(
+                          "schema %s cannot be used: %s"
+                              .formatted(version.id(), invalid.getMessage()))
+                      : failure));
     }
 
     private ParsedSchema parse(Supplier<ValueEncoder> parsing) {

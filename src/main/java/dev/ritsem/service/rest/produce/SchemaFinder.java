@@ -52,15 +52,14 @@ record SchemaFinder(RemoteRegistry registry, String topic, AttemptExecutor threa
         .thenAccept(SchemaFinder::checkText)
         .thenCompose(checked -> subject(choice, part, memory))
         .thenCompose(subject -> find(SubjectLength.checked(subject), choice))
-        .thenApply(
-            found -> {
-              if (choice.type() != null && choice.type() != typeOf(found)) {
-                throw unusable(
-                    "schema %s is of type %s, not %s"
-                        .formatted(found.path("id"), typeOf(found), choice.type()));
-              }
-              return found;
-            });
+        .thenApply(found -> {
+          if (choice.type() != null && choice.type() != typeOf(found)) {
+            throw unusable(
+                "schema %s is of type %s, not %s"
+                    .formatted(found.path("id"), typeOf(found), choice.type()));
+          }
+          return found;
+        });
   }
 
   /** Refuses as the registry would, but before the text is parsed for its name, or escaped. */
@@ -91,14 +90,12 @@ record SchemaFinder(RemoteRegistry registry, String topic, AttemptExecutor threa
       return version(subject, Objects.toString(choice.version(), "latest"));
     }
     return withId(id, Map.of("subject", subject))
-        .thenApply(
-            found -> {
-              if (!found.has("subject")) {
-                throw unusable(
-                    "schema %s is not registered under subject %s".formatted(id, subject));
-              }
-              return ((ObjectNode) found).put("id", id);
-            });
+        .thenApply(found -> {
+          if (!found.has("subject")) {
+            throw unusable("schema %s is not registered under subject %s".formatted(id, subject));
+          }
+          return ((ObjectNode) found).put("id", id);
+        });
   }
 
   private CompletionStage<String> subject(SchemaChoice choice, String part, PeakMemory memory) {
@@ -112,13 +109,12 @@ record SchemaFinder(RemoteRegistry registry, String topic, AttemptExecutor threa
     String prefix = choice.strategy() == SchemaChoice.Strategy.RECORD_NAME ? "" : topic + "-";
     return schema
         .thenCompose(found -> names(typeOf(found), found.path("schema").asText(""), memory))
-        .thenApply(
-            names -> {
-              if (names.isEmpty()) {
-                throw unusable(choice.strategy() + " requires the text or id of a named schema");
-              }
-              return prefix + names.get(0);
-            });
+        .thenApply(names -> {
+          if (names.isEmpty()) {
+            throw unusable(choice.strategy() + " requires the text or id of a named schema");
+          }
+          return prefix + names.get(0);
+        });
   }
 
   private CompletionStage<List<String>> names(SchemaType type, String text, PeakMemory memory) {

@@ -72,26 +72,24 @@ public final class TopicWriter {
             byPartition.keySet(),
             producer -> {
               List<CompletableFuture<?>> sent = new ArrayList<>();
-              byPartition.forEach(
-                  (partition, numbers) -> {
-                    List<ProducerRecord<ByteBuffer, ByteBuffer>> own =
-                        numbers.stream()
-                            .map(number -> record(topic, partition, records.get(number)))
-                            .toList();
-                    sent.add(
-                        producer
-                            .sendEnvelope(ProducerEnvelope.multi(own, numbers))
-                            .whenComplete(
-                                (stored, failure) -> {
-                                  for (int i = 0; i < numbers.size(); i++) {
-                                    results[numbers.get(i)] =
-                                        stored == null
-                                            ? unconfirmed(partition, failure)
-                                            : written(stored.results().get(i));
-                                  }
-                                })
-                            .toCompletableFuture());
-                  });
+              byPartition.forEach((partition, numbers) -> {
+                List<ProducerRecord<ByteBuffer, ByteBuffer>> own =
+                    numbers.stream()
+                        .map(number -> record(topic, partition, records.get(number)))
+                        .toList();
+                sent.add(
+                    producer
+                        .sendEnvelope(ProducerEnvelope.multi(own, numbers))
+                        .whenComplete((stored, failure) -> {
+                          for (int i = 0; i < numbers.size(); i++) {
+                            results[numbers.get(i)] =
+                                stored == null
+                                    ? unconfirmed(partition, failure)
+                                    : written(stored.results().get(i));
+                          }
+                        })
+                        .toCompletableFuture());
+              });
               return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
             })
         // The results have the failures.
@@ -105,17 +103,14 @@ public final class TopicWriter {
     int next = Math.floorMod(roundRobin.getAndIncrement(), Math.max(1, led.length));
     int withoutKey = led.length == 0 ? 0 : led[next];
     return records.stream()
-        .mapToInt(
-            record -> {
-              Integer wanted = record.partition();
-              if (wanted != null) {
-                return wanted >= 0 && wanted < count ? wanted : -1;
-              }
-              ByteBuffer key = record.key();
-              return key == null
-                  ? withoutKey
-                  : KeyPartitioner.partitionOf(Utils.toArray(key), count);
-            })
+        .mapToInt(record -> {
+          Integer wanted = record.partition();
+          if (wanted != null) {
+            return wanted >= 0 && wanted < count ? wanted : -1;
+          }
+          ByteBuffer key = record.key();
+          return key == null ? withoutKey : KeyPartitioner.partitionOf(Utils.toArray(key), count);
+        })
         .toArray();
   }
 

@@ -57,10 +57,8 @@ public record ClusterNodes(
               .filter(Broker::up)
               .mapToInt(Broker::id)
               .min()
-              .orElseThrow(
-                  () ->
-                      new ToolException(
-                          ExitCode.UNREACHABLE, "no node in the cluster is available"));
+              .orElseThrow(() ->
+                  new ToolException(ExitCode.UNREACHABLE, "no node in the cluster is available"));
       CommonSettings settings = cluster.await(cluster.monitor().commonSettings(first));
       return new ClusterNodes(state.clusterId(), state.brokers().values(), ids, voters, settings);
     }

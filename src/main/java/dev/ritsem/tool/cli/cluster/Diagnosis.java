@@ -107,10 +107,8 @@ public final class Diagnosis {
     group.partitions().stream()
         .filter(PartitionLag::isBehind)
         .limit(PARTITIONS_SHOWN)
-        .forEach(
-            one ->
-                table.add(
-                    List.of(one.topic(), one.partition(), behind(one), orUnknown(one.lag()))));
+        .forEach(one ->
+            table.add(List.of(one.topic(), one.partition(), behind(one), orUnknown(one.lag()))));
     if (!table.isEmpty()) {
       table.print(out);
     }

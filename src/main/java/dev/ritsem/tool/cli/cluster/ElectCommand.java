@@ -126,15 +126,14 @@ public final class ElectCommand extends DiagnosticCommand {
     }
     result
         .accepted()
-        .forEach(
-            (partition, losses) ->
-                out()
-                    .printf(
-                        "%s: accepted the loss%s.%n",
-                        partition,
-                        losses.isEmpty()
-                            ? " of any damaged records that cannot be repaired"
-                            : ": " + String.join("; ", losses)));
+        .forEach((partition, losses) ->
+            out()
+                .printf(
+                    "%s: accepted the loss%s.%n",
+                    partition,
+                    losses.isEmpty()
+                        ? " of any damaged records that cannot be repaired"
+                        : ": " + String.join("; ", losses)));
     if (!result.accepted().isEmpty()) {
       out()
           .println(

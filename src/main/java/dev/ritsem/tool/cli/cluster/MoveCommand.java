@@ -154,14 +154,13 @@ public final class MoveCommand extends DiagnosticCommand {
   private List<Moving> underWay(ClusterSession cluster, ClusterState state) {
     List<LogDirectory> directories = cluster.await(cluster.monitor().logDirectories(state)).known();
     return cluster.await(cluster.admin().listReassignments()).stream()
-        .map(
-            one ->
-                new Moving(
-                    one.partition().toString(),
-                    one.before(),
-                    one.after(),
-                    copied(state, one, directories),
-                    null))
+        .map(one ->
+            new Moving(
+                one.partition().toString(),
+                one.before(),
+                one.after(),
+                copied(state, one, directories),
+                null))
         .toList();
   }
 
@@ -204,14 +203,13 @@ public final class MoveCommand extends DiagnosticCommand {
             : cluster.await(cluster.admin().reassignPartitions(moves));
     return show(
         moves.stream()
-            .map(
-                move ->
-                    new Moving(
-                        move.partition().toString(),
-                        replicas(state, move.partition()),
-                        move.replicas(),
-                        null,
-                        refused.get(move.partition())))
+            .map(move ->
+                new Moving(
+                    move.partition().toString(),
+                    replicas(state, move.partition()),
+                    move.replicas(),
+                    null,
+                    refused.get(move.partition())))
             .toList(),
         "The replicas are already on these nodes. To change their number, run '%s'."
             .formatted(
@@ -254,14 +252,13 @@ public final class MoveCommand extends DiagnosticCommand {
                         ended.stream().map(OngoingReassignment::partition).toList()));
     return show(
         ended.stream()
-            .map(
-                one ->
-                    new Moving(
-                        one.partition().toString(),
-                        one.after(),
-                        one.before(),
-                        null,
-                        refused.get(one.partition())))
+            .map(one ->
+                new Moving(
+                    one.partition().toString(),
+                    one.after(),
+                    one.before(),
+                    null,
+                    refused.get(one.partition())))
             .toList(),
         "None of these partitions is being reassigned.");
   }
@@ -286,14 +283,13 @@ public final class MoveCommand extends DiagnosticCommand {
     Map<String, String> results = new LinkedHashMap<>();
     here.forEach(one -> results.put(one.toString(), refused.getOrDefault(one, "")));
     if (printsTable()) {
-      results.forEach(
-          (partition, error) ->
-              out()
-                  .println(
-                      error.isEmpty()
-                          ? "%s %s to %s of node %s"
-                              .formatted(partition, dryRun ? "would move" : "is moving", path, node)
-                          : "%s cannot be moved: %s".formatted(partition, error)));
+      results.forEach((partition, error) ->
+          out()
+              .println(
+                  error.isEmpty()
+                      ? "%s %s to %s of node %s"
+                          .formatted(partition, dryRun ? "would move" : "is moving", path, node)
+                      : "%s cannot be moved: %s".formatted(partition, error)));
       out().flush();
     } else {
       print(results);

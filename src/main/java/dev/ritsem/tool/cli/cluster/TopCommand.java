@@ -182,9 +182,8 @@ public final class TopCommand extends DiagnosticCommand {
     }
     clients.print(out());
     view.missing()
-        .forEach(
-            (node, reason) ->
-                out().printf("Could not list the clients of node %s: %s%n", node, reason));
+        .forEach((node, reason) ->
+            out().printf("Could not list the clients of node %s: %s%n", node, reason));
   }
 
   private static String catchUp(GroupLag group) {

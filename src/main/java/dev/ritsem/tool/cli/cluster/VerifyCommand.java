@@ -131,12 +131,11 @@ public final class VerifyCommand extends DiagnosticCommand {
     }
     result
         .suspect()
-        .forEach(
-            name ->
-                out()
-                    .printf(
-                        "%s is not intact: '%s' has the details%n",
-                        name, Launcher.commandLine("health", name)));
+        .forEach(name ->
+            out()
+                .printf(
+                    "%s is not intact: '%s' has the details%n",
+                    name, Launcher.commandLine("health", name)));
     result.unverified().forEach(reason -> out().printf("Not verified: %s%n", reason));
     out().println(summary(result));
     out().flush();

@@ -20,10 +20,9 @@ public final class Launcher {
    */
   public static String script() {
     return Optional.ofNullable(System.getProperty(SCRIPT))
-        .orElseThrow(
-            () ->
-                new ToolException(
-                    ExitCode.USAGE, "--daemon works only through the ritsem launcher script"));
+        .orElseThrow(() ->
+            new ToolException(
+                ExitCode.USAGE, "--daemon works only through the ritsem launcher script"));
   }
 
   /** A command line of the launcher, quoted for a shell. */

@@ -125,15 +125,13 @@ final class MirrorProgress implements AutoCloseable {
       Map<TopicPartition, Long> starts = offsets(partitions, OffsetQuery.earliest());
       Map<TopicPartition, Long> ends = offsets(partitions, OffsetQuery.latest());
       Map<TopicPartition, Range> left = new HashMap<>();
-      ends.forEach(
-          (partition, end) -> {
-            long position =
-                Math.max(
-                    starts.getOrDefault(partition, 0L), copied.getOrDefault(partition, -1L) + 1);
-            if (position < end) {
-              left.put(partition, new Range(position, end));
-            }
-          });
+      ends.forEach((partition, end) -> {
+        long position =
+            Math.max(starts.getOrDefault(partition, 0L), copied.getOrDefault(partition, -1L) + 1);
+        if (position < end) {
+          left.put(partition, new Range(position, end));
+        }
+      });
       return new Reading(names.size(), behind(left));
     } catch (ExecutionException e) {
       throw ToolException.of(e);

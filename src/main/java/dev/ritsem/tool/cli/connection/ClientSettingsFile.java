@@ -61,18 +61,17 @@ public final class ClientSettingsFile {
       List<Setting<?>> declared, Map<String, String> properties) {
     Set<String> names = declared.stream().map(Setting::name).collect(Collectors.toSet());
     Map<String, String> known = new LinkedHashMap<>();
-    properties.forEach(
-        (name, value) -> {
-          if (names.contains(name)) {
-            known.put(name, value);
-            return;
-          }
-          Optional<String> near = NearestName.of(name, names);
-          if (near.isPresent() && !isOfKafka(name)) {
-            throw new SettingsException(
-                "Unknown setting %s; did you mean %s?".formatted(name, near.get()));
-          }
-        });
+    properties.forEach((name, value) -> {
+      if (names.contains(name)) {
+        known.put(name, value);
+        return;
+      }
+      Optional<String> near = NearestName.of(name, names);
+      if (near.isPresent() && !isOfKafka(name)) {
+        throw new SettingsException(
+            "Unknown setting %s; did you mean %s?".formatted(name, near.get()));
+      }
+    });
     return known;
   }
 

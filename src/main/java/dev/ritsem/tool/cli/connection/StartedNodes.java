@@ -111,10 +111,9 @@ public final class StartedNodes {
     Map<String, Cluster> clusters = new LinkedHashMap<>();
     for (PidFile.Entry node : withOthers(nearest())) {
       node.address()
-          .ifPresent(
-              address ->
-                  clusters.merge(
-                      node.clusterId(), new Cluster(address, node.clientSettings()), Cluster::and));
+          .ifPresent(address ->
+              clusters.merge(
+                  node.clusterId(), new Cluster(address, node.clientSettings()), Cluster::and));
     }
     if (clusters.size() > 1) {
       throw new ToolException(

@@ -19,16 +19,16 @@ public final class ToolActorSystem {
   public static Config config() {
     return ConfigFactory.parseString(
         """
-            akka.actor.provider = local
-            akka.loggers = ["akka.event.slf4j.Slf4jLogger"]
-            akka.logging-filter = "akka.event.slf4j.Slf4jLoggingFilter"
-            akka.loglevel = WARNING
-            akka.stdout-loglevel = OFF
-            akka.log-dead-letters = off
-            akka.log-dead-letters-during-shutdown = off
-            akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
-            akka.coordinated-shutdown.run-by-actor-system-terminate = off
-            """);
+        akka.actor.provider = local
+        akka.loggers = ["akka.event.slf4j.Slf4jLogger"]
+        akka.logging-filter = "akka.event.slf4j.Slf4jLoggingFilter"
+        akka.loglevel = WARNING
+        akka.stdout-loglevel = OFF
+        akka.log-dead-letters = off
+        akka.log-dead-letters-during-shutdown = off
+        akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
+        akka.coordinated-shutdown.run-by-actor-system-terminate = off
+        """);
   }
 
   /** Terminates it and waits for that. */

@@ -40,10 +40,9 @@ record ApplicationActions(
     List<Input> sources =
         offsets.entrySet().stream()
             .filter(one -> !ApplicationGroup.isRepartition(group, one.getKey().topic()))
-            .flatMap(
-                one ->
-                    Progress.of(one.getValue().metadata()).stream()
-                        .map(progress -> new Input(one.getKey(), progress)))
+            .flatMap(one ->
+                Progress.of(one.getValue().metadata()).stream()
+                    .map(progress -> new Input(one.getKey(), progress)))
             .sorted(Comparator.comparing(Input::partition, PartitionOrder.BY_NAME))
             .toList();
     if (sources.isEmpty()) {
@@ -75,9 +74,8 @@ record ApplicationActions(
   private static boolean holdsBack(Input input, List<Input> all, boolean repartitions) {
     LongSummaryStatistics graph =
         all.stream()
-            .filter(
-                other ->
-                    repartitions || other.partition().partition() == input.partition().partition())
+            .filter(other ->
+                repartitions || other.partition().partition() == input.partition().partition())
             .map(Input::progress)
             .filter(other -> other.graph() == input.progress().graph())
             .mapToLong(Progress::progressMs)
@@ -138,13 +136,12 @@ record ApplicationActions(
         new LinkedHashSet<>(
             List.of(ApplicationGroup.changelog(group), ApplicationGroup.queries(group)));
     offsets()
-        .forEach(
-            (input, offset) -> {
-              if (ApplicationGroup.isRepartition(group, input.topic())
-                  && Progress.of(offset.metadata()).isPresent()) {
-                own.add(input.topic());
-              }
-            });
+        .forEach((input, offset) -> {
+          if (ApplicationGroup.isRepartition(group, input.topic())
+              && Progress.of(offset.metadata()).isPresent()) {
+            own.add(input.topic());
+          }
+        });
     return List.copyOf(own);
   }
 

@@ -35,17 +35,15 @@ final class GroupLookup {
       Admin admin, List<String> ids) {
     return admin
         .describeConsumerGroups(ids)
-        .thenCompose(
-            consumers -> {
-              List<String> others = ids.stream().filter(id -> !consumers.containsKey(id)).toList();
-              return streamsGroups(admin, others)
-                  .thenApply(
-                      streams -> {
-                        Map<String, ConsumerGroupDescription> all = new HashMap<>(consumers);
-                        streams.forEach((id, group) -> all.put(id, asConsumerGroup(group)));
-                        return all;
-                      });
-            });
+        .thenCompose(consumers -> {
+          List<String> others = ids.stream().filter(id -> !consumers.containsKey(id)).toList();
+          return streamsGroups(admin, others)
+              .thenApply(streams -> {
+                Map<String, ConsumerGroupDescription> all = new HashMap<>(consumers);
+                streams.forEach((id, group) -> all.put(id, asConsumerGroup(group)));
+                return all;
+              });
+        });
   }
 
   private static CompletionStage<Map<String, StreamsGroupDescription>> streamsGroups(
@@ -56,11 +54,10 @@ final class GroupLookup {
     // A broker without the API has no streams groups.
     return admin
         .describeStreamsGroups(ids)
-        .exceptionallyCompose(
-            failure ->
-                CompletionCause.of(failure) instanceof UnsupportedVersionException
-                    ? completedFuture(Map.of())
-                    : failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            CompletionCause.of(failure) instanceof UnsupportedVersionException
+                ? completedFuture(Map.of())
+                : failedFuture(failure));
   }
 
   private static ConsumerGroupDescription asConsumerGroup(StreamsGroupDescription group) {
@@ -105,10 +102,9 @@ final class GroupLookup {
   private static List<String> inputs(StreamsGroupDescription group, String subtopologyId) {
     return group.subtopologies().stream()
         .filter(part -> part.subtopologyId().equals(subtopologyId))
-        .flatMap(
-            part ->
-                Stream.concat(
-                    part.sourceTopics().stream(), part.repartitionSourceTopics().keySet().stream()))
+        .flatMap(part ->
+            Stream.concat(
+                part.sourceTopics().stream(), part.repartitionSourceTopics().keySet().stream()))
         .toList();
   }
 }

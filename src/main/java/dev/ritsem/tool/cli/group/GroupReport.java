@@ -74,30 +74,26 @@ record GroupReport(
     Map<String, Part> found = responses.await("%s", requests);
     Logs logs = offsets ? readLogs(session, responses, found.values()) : Logs.EMPTY;
     SortedMap<String, Optional<GroupReport>> reports = new TreeMap<>();
-    found.forEach(
-        (name, part) -> {
-          for (String id : parts.getOrDefault(name, List.of())) {
-            reports.put(
-                id,
-                Optional.ofNullable(part.groups().get(id))
-                    .map(
-                        group ->
-                            new GroupReport(
-                                group, part.committed().getOrDefault(id, Map.of()), logs)));
-          }
-        });
+    found.forEach((name, part) -> {
+      for (String id : parts.getOrDefault(name, List.of())) {
+        reports.put(
+            id,
+            Optional.ofNullable(part.groups().get(id))
+                .map(group ->
+                    new GroupReport(group, part.committed().getOrDefault(id, Map.of()), logs)));
+      }
+    });
     return reports;
   }
 
   private static CompletionStage<Part> request(Admin admin, List<String> ids, boolean offsets) {
     return GroupLookup.describe(admin, ids)
-        .thenCompose(
-            groups ->
-                offsets
-                    ? admin
-                        .listConsumerGroupOffsets(groups.keySet())
-                        .thenApply(committed -> new Part(groups, committed))
-                    : CompletableFuture.completedFuture(new Part(groups, Map.of())));
+        .thenCompose(groups ->
+            offsets
+                ? admin
+                    .listConsumerGroupOffsets(groups.keySet())
+                    .thenApply(committed -> new Part(groups, committed))
+                : CompletableFuture.completedFuture(new Part(groups, Map.of())));
   }
 
   /** Topics that were deleted have none; the offsets of groups there stay until they expire. */
@@ -261,21 +257,19 @@ record GroupReport(
   /** {@code topic:0,1;other:3}, as Kafka's tool writes it. */
   private static String text(Collection<TopicPartition> partitions) {
     Map<String, Set<Integer>> byTopic = new TreeMap<>();
-    partitions.forEach(
-        partition ->
-            byTopic
-                .computeIfAbsent(partition.topic(), topic -> new TreeSet<>())
-                .add(partition.partition()));
+    partitions.forEach(partition ->
+        byTopic
+            .computeIfAbsent(partition.topic(), topic -> new TreeSet<>())
+            .add(partition.partition()));
     return byTopic.isEmpty()
         ? NONE
         : byTopic.entrySet().stream()
-            .map(
-                topic ->
-                    topic.getKey()
-                        + ":"
-                        + topic.getValue().stream()
-                            .map(Object::toString)
-                            .collect(Collectors.joining(",")))
+            .map(topic ->
+                topic.getKey()
+                    + ":"
+                    + topic.getValue().stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(",")))
             .collect(Collectors.joining(";"));
   }
 

@@ -199,13 +199,12 @@ public final class GroupsCommand extends RitsemCommand {
     if (!output.isTable()) {
       output.print(
           found.stream()
-              .map(
-                  group ->
-                      new JsonObject()
-                          .with("group", group.groupId())
-                          .with("type", group.type())
-                          .with("state", group.groupState())
-                          .with("protocol", group.protocol()))
+              .map(group ->
+                  new JsonObject()
+                      .with("group", group.groupId())
+                      .with("type", group.type())
+                      .with("state", group.groupState())
+                      .with("protocol", group.protocol()))
               .toList());
     } else if (state == null && type == null) {
       found.forEach(group -> out().println(group.groupId()));

@@ -171,19 +171,15 @@ final class OffsetResetting {
   }
 
   private void export(Map<String, Map<TopicPartition, Long>> offsetsByGroup) {
-    offsetsByGroup.forEach(
-        (group, planned) ->
-            planned.forEach(
-                (partition, offset) ->
-                    out.println(OffsetFile.line(group, scope.isOfMany(), partition, offset))));
+    offsetsByGroup.forEach((group, planned) ->
+        planned.forEach((partition, offset) ->
+            out.println(OffsetFile.line(group, scope.isOfMany(), partition, offset))));
   }
 
   private void show(Map<String, Map<TopicPartition, Long>> offsetsByGroup) {
     List<NewOffset> lines = new ArrayList<>();
-    offsetsByGroup.forEach(
-        (group, planned) ->
-            planned.forEach(
-                (partition, offset) -> lines.add(new NewOffset(group, partition, offset))));
+    offsetsByGroup.forEach((group, planned) ->
+        planned.forEach((partition, offset) -> lines.add(new NewOffset(group, partition, offset))));
     COLUMNS.print(lines, output, out);
   }
 }

@@ -42,12 +42,11 @@ public final class AnnouncedWait {
     Callbacks.logFailure(
         lasting
             .completeOnTimeout(true, SILENT_MS, TimeUnit.MILLISECONDS)
-            .thenAccept(
-                late -> {
-                  if (late) {
-                    announce();
-                  }
-                }));
+            .thenAccept(late -> {
+              if (late) {
+                announce();
+              }
+            }));
     try {
       return work.get();
     } finally {

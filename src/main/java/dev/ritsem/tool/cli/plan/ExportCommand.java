@@ -62,10 +62,8 @@ public final class ExportCommand extends RitsemCommand {
           new ClusterServices(cluster.admin(), schemas, new ConnectCluster(worker.rest()));
       documents =
           new AnnouncedWait(err(), "the cluster's configuration", connection.timeout())
-              .during(
-                  () ->
-                      DocumentWriter.write(
-                          new PresentClusterReader(services).all(), specs(schemas)));
+              .during(() ->
+                  DocumentWriter.write(new PresentClusterReader(services).all(), specs(schemas)));
     }
     if (directory == null) {
       documents.documents().values().forEach(text -> out().print("---\n" + text));
@@ -87,12 +85,11 @@ public final class ExportCommand extends RitsemCommand {
     try {
       schemas
           .globalConfig()
-          .ifPresent(
-              config ->
-                  err()
-                      .println(
-                          "Not exported: the registry's global configuration. Set it with PUT /config: "
-                              + config));
+          .ifPresent(config ->
+              err()
+                  .println(
+                      "Not exported: the registry's global configuration. Set it with PUT /config: "
+                          + config));
       return schemas.specs();
     } catch (UnsupportedVersionException e) {
       err().println("Not exported: schemas, because this cluster has no built-in registry");

@@ -33,33 +33,28 @@ final class PlanOutput {
   void print(PrintWriter out) {
     plan.changes().forEach(change -> print(out, change, ""));
     byMissing(plan.refused())
-        .forEach(
-            (missing, changes) -> {
-              out.printf("Skipped without --delete %s:%n", missing);
-              changes.forEach(change -> print(out, change, "  "));
-            });
+        .forEach((missing, changes) -> {
+          out.printf("Skipped without --delete %s:%n", missing);
+          changes.forEach(change -> print(out, change, "  "));
+        });
     byMissing(plan.extras())
-        .forEach(
-            (missing, changes) -> {
-              out.printf("Not in the files, but kept (remove with --delete %s):%n", missing);
-              List<String> lines =
-                  changes.stream()
-                      .flatMap(
-                          change ->
-                              change.differences().isEmpty()
-                                  ? Stream.of(change.name())
-                                  : change.differences().stream()
-                                      .map(
-                                          one ->
-                                              change.name() + " " + one.name() + " " + one.from()))
-                      .toList();
-              lines.stream()
-                  .limit(EXTRAS_MAX)
-                  .forEach(line -> out.println("  " + SafeWriter.oneLine(line)));
-              if (lines.size() > EXTRAS_MAX) {
-                out.printf("  and %s more%n", lines.size() - EXTRAS_MAX);
-              }
-            });
+        .forEach((missing, changes) -> {
+          out.printf("Not in the files, but kept (remove with --delete %s):%n", missing);
+          List<String> lines =
+              changes.stream()
+                  .flatMap(change ->
+                      change.differences().isEmpty()
+                          ? Stream.of(change.name())
+                          : change.differences().stream()
+                              .map(one -> change.name() + " " + one.name() + " " + one.from()))
+                  .toList();
+          lines.stream()
+              .limit(EXTRAS_MAX)
+              .forEach(line -> out.println("  " + SafeWriter.oneLine(line)));
+          if (lines.size() > EXTRAS_MAX) {
+            out.printf("  and %s more%n", lines.size() - EXTRAS_MAX);
+          }
+        });
     plan.notices().forEach(notice -> out.println(SafeWriter.oneLine(notice)));
     plan.problems().forEach(problem -> out.println("Problem: " + SafeWriter.oneLine(problem)));
   }
@@ -111,12 +106,11 @@ final class PlanOutput {
         .with(
             "differences",
             change.differences().stream()
-                .map(
-                    one ->
-                        new JsonObject()
-                            .with("name", one.name())
-                            .with("from", one.from())
-                            .with("to", one.to()))
+                .map(one ->
+                    new JsonObject()
+                        .with("name", one.name())
+                        .with("from", one.from())
+                        .with("to", one.to()))
                 .toList())
         .with("warning", change.warning())
         .with("needs", change.missing(allowed));

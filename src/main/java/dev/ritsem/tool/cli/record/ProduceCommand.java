@@ -146,15 +146,13 @@ public final class ProduceCommand extends ActionCommand {
       ProducerSettings<byte[], byte[]> settings = settings(session);
       Source<ProducerMessage<byte[], byte[], NotUsed>, NotUsed> source =
           Source.unfoldResource(() -> lines, LineReader::read, reader -> {})
-              .map(
-                  line -> {
-                    records.addSent();
-                    progress.add(1, line.length);
-                    ProducerRecord<byte[], byte[]> record = format.record(topic, partition, line);
-                    return ProducerMessage.of(
-                        schema.map(one -> encoded(record, one)).orElse(record),
-                        NotUsed.getInstance());
-                  });
+              .map(line -> {
+                records.addSent();
+                progress.add(1, line.length);
+                ProducerRecord<byte[], byte[]> record = format.record(topic, partition, line);
+                return ProducerMessage.of(
+                    schema.map(one -> encoded(record, one)).orElse(record), NotUsed.getInstance());
+              });
       new StreamNotice(session, topic, partition)
           .ofProducer(
               records::hasWaited,
@@ -197,12 +195,11 @@ public final class ProduceCommand extends ActionCommand {
               encoder -> encoder)
           .toCompletableFuture()
           .get(connection.timeout().toMillis(), TimeUnit.MILLISECONDS)
-          .orElseThrow(
-              () ->
-                  new ToolException(
-                      ExitCode.FAILED,
-                      "the registry has no schema %s-value; see: ritsem schemas register"
-                          .formatted(topic)));
+          .orElseThrow(() ->
+              new ToolException(
+                  ExitCode.FAILED,
+                  "the registry has no schema %s-value; see: ritsem schemas register"
+                      .formatted(topic)));
     } catch (ExecutionException | TimeoutException e) {
       throw new ToolException(
           ExitCode.FAILED,

@@ -56,14 +56,13 @@ public final class SchemaOption {
               CACHE_BYTES,
               MemoryBudget.unlimited(),
               SystemClock.INSTANCE)
-          .orElseGet(
-              () ->
-                  SchemaDecoder.of(
-                      cluster,
-                      connection.timeout(),
-                      CACHE_BYTES,
-                      MemoryBudget.unlimited(),
-                      SystemClock.INSTANCE))
+          .orElseGet(() ->
+              SchemaDecoder.of(
+                  cluster,
+                  connection.timeout(),
+                  CACHE_BYTES,
+                  MemoryBudget.unlimited(),
+                  SystemClock.INSTANCE))
           .forTool();
     } catch (SettingsException e) {
       throw new ToolException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);

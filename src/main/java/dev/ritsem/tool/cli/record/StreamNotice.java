@@ -77,11 +77,10 @@ final class StreamNotice {
         },
         found ->
             first(found, one -> TopicReport.leader(one).isEmpty())
-                .or(
-                    () ->
-                        expectsRecords && silentChecks.get() >= SILENT_CHECKS_MAX
-                            ? Optional.of(unsent)
-                            : Optional.empty())
+                .or(() ->
+                    expectsRecords && silentChecks.get() >= SILENT_CHECKS_MAX
+                        ? Optional.of(unsent)
+                        : Optional.empty())
                 .ifPresent(cause -> tell("records: " + cause)));
   }
 
@@ -114,16 +113,15 @@ final class StreamNotice {
     return partitions.stream()
         .filter(affected)
         .findFirst()
-        .map(
-            one ->
-                "%1$s-%2$s %3$s (see 'ritsem health %1$s-%2$s')"
-                    .formatted(
-                        topic,
-                        one.partition(),
-                        TopicReport.leader(one).isEmpty()
-                            ? "has no leader"
-                            : "has %s of %s replicas in sync"
-                                .formatted(one.isr().size(), one.replicas().size())));
+        .map(one ->
+            "%1$s-%2$s %3$s (see 'ritsem health %1$s-%2$s')"
+                .formatted(
+                    topic,
+                    one.partition(),
+                    TopicReport.leader(one).isEmpty()
+                        ? "has no leader"
+                        : "has %s of %s replicas in sync"
+                            .formatted(one.isr().size(), one.replicas().size())));
   }
 
   private void tell(String subject) {

@@ -100,13 +100,10 @@ final class AclSelection {
     }
     List<AclBinding> bindings = new ArrayList<>();
     permissions()
-        .forEach(
-            (named, names) ->
-                names.forEach(
-                    name ->
-                        bindings.addAll(
-                            named.bindings(
-                                name, principal, host == null ? ANYTHING : host, permission))));
+        .forEach((named, names) ->
+            names.forEach(name ->
+                bindings.addAll(
+                    named.bindings(name, principal, host == null ? ANYTHING : host, permission))));
     for (String operation : cluster) {
       bindings.add(
           new AclBinding(

@@ -89,14 +89,13 @@ public final class AclsCommand extends RitsemCommand {
           "There are no ACLs" + (selection().principal() == null ? "." : " for this user."),
           List.of("permission", "principal", "operation", "resource", "host"),
           found.stream()
-              .map(
-                  binding ->
-                      List.of(
-                          AclText.lower(binding.entry().permissionType()),
-                          binding.entry().principal(),
-                          AclText.lower(binding.entry().operation()),
-                          AclText.resource(binding.pattern()),
-                          binding.entry().host()))
+              .map(binding ->
+                  List.of(
+                      AclText.lower(binding.entry().permissionType()),
+                      binding.entry().principal(),
+                      AclText.lower(binding.entry().operation()),
+                      AclText.resource(binding.pattern()),
+                      binding.entry().host()))
               .sorted(Comparator.comparing(Object::toString))
               .toList());
     }
@@ -113,25 +112,22 @@ public final class AclsCommand extends RitsemCommand {
           named.isEmpty()
               ? List.of(ofUser(selection()))
               : named.stream()
-                  .map(
-                      binding ->
-                          new AclBindingFilter(
-                              binding.pattern().toFilter(),
-                              new AccessControlEntryFilter(
-                                  binding.entry().principal(),
-                                  selection().host(),
-                                  binding.entry().operation(),
-                                  AclPermissionType.ANY)))
+                  .map(binding ->
+                      new AclBindingFilter(
+                          binding.pattern().toFilter(),
+                          new AccessControlEntryFilter(
+                              binding.entry().principal(),
+                              selection().host(),
+                              binding.entry().operation(),
+                              AclPermissionType.ANY)))
                   .toList();
       Collection<AclBinding> removed = get(admin.deleteAcls(filters));
       if (removed.isEmpty()) {
         throw new ToolException(ExitCode.FAILED, "there is no such ACL; see 'acls list'");
       }
-      removed.forEach(
-          binding ->
-              output()
-                  .report(
-                      "Removed: " + AclText.of(binding), json(binding).with("result", "removed")));
+      removed.forEach(binding ->
+          output()
+              .report("Removed: " + AclText.of(binding), json(binding).with("result", "removed")));
     }
   }
 

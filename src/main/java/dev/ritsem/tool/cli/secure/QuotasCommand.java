@@ -125,12 +125,11 @@ public final class QuotasCommand extends RitsemCommand {
       given.put("controller_mutation_rate", mutations);
       given.put("connection_creation_rate", connections);
       List<ClientQuotaAlteration.Op> changes = new ArrayList<>();
-      given.forEach(
-          (key, text) -> {
-            if (text != null) {
-              changes.add(new ClientQuotaAlteration.Op(key, amount(text)));
-            }
-          });
+      given.forEach((key, text) -> {
+        if (text != null) {
+          changes.add(new ClientQuotaAlteration.Op(key, amount(text)));
+        }
+      });
       if (changes.isEmpty()) {
         throw new ToolException(ExitCode.USAGE, "specify a quota, such as --produce 10M");
       }
@@ -168,12 +167,9 @@ public final class QuotasCommand extends RitsemCommand {
     void run(Admin admin) {
       Map<String, List<?>> lines = new TreeMap<>();
       quotas(this, admin)
-          .forEach(
-              (entity, quotas) ->
-                  quotas.forEach(
-                      (key, value) ->
-                          lines.put(
-                              text(entity) + key, List.of(text(entity), key, Math.round(value)))));
+          .forEach((entity, quotas) ->
+              quotas.forEach((key, value) ->
+                  lines.put(text(entity) + key, List.of(text(entity), key, Math.round(value)))));
       print(
           "There are no quotas.",
           List.of("clients", "quota", "value"),

@@ -90,7 +90,8 @@ public final class UsersCommand extends RitsemCommand {
           .report(
 """
 Added user %s. Clients authenticate with SCRAM. Clients built on librdkafka before
-2.6.1, such as Debian's kcat, must use sasl.mechanisms=PLAIN over TLS instead."""
+2.6.1, such as Debian's kcat, must use sasl.mechanisms=PLAIN over TLS instead.\
+"""
                   .formatted(user()),
               new JsonObject().with("user", user()).with("result", "created"));
     }
@@ -133,14 +134,13 @@ Added user %s. Clients authenticate with SCRAM. Clients built on librdkafka befo
           "There are no users.",
           List.of("user", "mechanisms"),
           get(admin.listUsers()).entrySet().stream()
-              .map(
-                  user ->
-                      List.of(
-                          user.getKey(),
-                          user.getValue().stream()
-                              .map(ScramMechanism::mechanismName)
-                              .sorted()
-                              .toList()))
+              .map(user ->
+                  List.of(
+                      user.getKey(),
+                      user.getValue().stream()
+                          .map(ScramMechanism::mechanismName)
+                          .sorted()
+                          .toList()))
               .toList());
     }
   }

@@ -201,15 +201,11 @@ public final class ConfigsCommand extends RitsemCommand {
 
   private void alter(ClusterSession session, ConfigResource resource) {
     List<AlterConfigOp> operations = new ArrayList<>();
-    additions.forEach(
-        (key, value) ->
-            operations.add(
-                new AlterConfigOp(
-                    new ConfigEntry(key, unbracketed(value)), AlterConfigOp.OpType.SET)));
-    deletions.forEach(
-        key ->
-            operations.add(
-                new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
+    additions.forEach((key, value) ->
+        operations.add(
+            new AlterConfigOp(new ConfigEntry(key, unbracketed(value)), AlterConfigOp.OpType.SET)));
+    deletions.forEach(key ->
+        operations.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
     if (operations.isEmpty()) {
       throw new ToolException(ExitCode.USAGE, "--alter requires --add-config or --delete-config");
     }
@@ -238,13 +234,12 @@ public final class ConfigsCommand extends RitsemCommand {
     if (!output.isTable()) {
       output.print(
           entries.stream()
-              .map(
-                  entry ->
-                      new JsonObject()
-                          .with("name", entry.name())
-                          .with("value", entry.value())
-                          .with("source", entry.source())
-                          .with("readOnly", entry.isReadOnly()))
+              .map(entry ->
+                  new JsonObject()
+                      .with("name", entry.name())
+                      .with("value", entry.value())
+                      .with("source", entry.source())
+                      .with("readOnly", entry.isReadOnly()))
               .toList());
       return;
     }

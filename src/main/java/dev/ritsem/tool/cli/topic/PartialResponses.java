@@ -63,20 +63,18 @@ public final class PartialResponses {
    */
   public <K, T> Map<K, T> await(String what, Map<K, CompletionStage<T>> responses) {
     Map<K, CompletableFuture<T>> running = new TreeMap<>();
-    responses.forEach(
-        (key, response) -> {
-          if (!silent.contains(key)) {
-            running.put(key, response.toCompletableFuture());
-          }
-        });
+    responses.forEach((key, response) -> {
+      if (!silent.contains(key)) {
+        running.put(key, response.toCompletableFuture());
+      }
+    });
     session.awaitRetried(end(running.values()));
     Map<K, T> found = new TreeMap<>();
-    running.forEach(
-        (key, response) -> {
-          if (response.isDone() && !response.isCompletedExceptionally()) {
-            found.put(key, response.join());
-          }
-        });
+    running.forEach((key, response) -> {
+      if (response.isDone() && !response.isCompletedExceptionally()) {
+        found.put(key, response.join());
+      }
+    });
     if (!begun && found.isEmpty() && !running.isEmpty()) {
       session.awaitRetried(running.values().iterator().next());
     }
@@ -173,9 +171,8 @@ public final class PartialResponses {
         TopicPartition id = new TopicPartition(topic.name(), partition.partition());
         if (wanted.test(id)) {
           TopicReport.leader(partition)
-              .ifPresent(
-                  leader ->
-                      byLeader.computeIfAbsent(leader.id(), any -> new HashMap<>()).put(id, query));
+              .ifPresent(leader ->
+                  byLeader.computeIfAbsent(leader.id(), any -> new HashMap<>()).put(id, query));
         }
       }
     }

@@ -272,12 +272,11 @@ public final class TopicsCommand extends RitsemCommand {
     if (!output.isTable()) {
       output.print(
           topics.stream()
-              .map(
-                  listing ->
-                      new JsonObject()
-                          .with("topic", listing.name())
-                          .with("topicId", listing.topicId())
-                          .with("internal", listing.isInternal()))
+              .map(listing ->
+                  new JsonObject()
+                      .with("topic", listing.name())
+                      .with("topicId", listing.topicId())
+                      .with("internal", listing.isInternal()))
               .toList());
     } else {
       topics.forEach(listing -> out().println(listing.name()));
@@ -467,16 +466,15 @@ public final class TopicsCommand extends RitsemCommand {
           session
               .request(admin -> admin.describeTopic(name))
               .partitions()
-              .forEach(
-                  one -> {
-                    if (one.leader() == null) {
-                      throw new ToolException(
-                          ExitCode.FAILED,
-                          "Partition %s of topic %s has no leader, so nothing was deleted; 'ritsem health' shows why"
-                              .formatted(one.partition(), name));
-                    }
-                    all.put(new TopicPartition(name, one.partition()), ALL_RECORDS);
-                  });
+              .forEach(one -> {
+                if (one.leader() == null) {
+                  throw new ToolException(
+                      ExitCode.FAILED,
+                      "Partition %s of topic %s has no leader, so nothing was deleted; 'ritsem health' shows why"
+                          .formatted(one.partition(), name));
+                }
+                all.put(new TopicPartition(name, one.partition()), ALL_RECORDS);
+              });
           session.request(admin -> admin.deleteRecords(all));
           output.report(
               "Deleted all records of topic %s.".formatted(name),

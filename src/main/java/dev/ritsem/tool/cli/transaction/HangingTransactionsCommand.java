@@ -105,16 +105,15 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
     List<Open> open = new ArrayList<>();
     while (!searched.isEmpty()) {
       Map<Integer, CompletionStage<List<Open>>> requests = new HashMap<>();
-      searched.forEach(
-          (node, partitions) -> {
-            TopicPartition next = partitions.remove();
-            requests.put(
-                node,
-                session
-                    .admin()
-                    .describeProducers(next, broker)
-                    .thenApply(producers -> open(next, producers)));
-          });
+      searched.forEach((node, partitions) -> {
+        TopicPartition next = partitions.remove();
+        requests.put(
+            node,
+            session
+                .admin()
+                .describeProducers(next, broker)
+                .thenApply(producers -> open(next, producers)));
+      });
       Map<Integer, List<Open>> found =
           responses.await("the producers of partitions of node %s", requests);
       found.values().forEach(open::addAll);
@@ -185,10 +184,9 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
     Set<Long> producerIds =
         open.stream().map(found -> found.producer().producerId()).collect(Collectors.toSet());
     Map<Integer, CompletionStage<List<TransactionListing>>> coordinators =
-        session.request(
-            admin ->
-                admin.listTransactionsByBroker(
-                    new ListTransactionsOptions().filterProducerIds(producerIds)));
+        session.request(admin ->
+            admin.listTransactionsByBroker(
+                new ListTransactionsOptions().filterProducerIds(producerIds)));
     Map<Integer, List<TransactionListing>> listed =
         responses.await(TransactionListCommand.LISTED, coordinators);
     boolean all =
@@ -197,19 +195,15 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
     Map<Long, String> transactionalIds = new HashMap<>();
     listed
         .values()
-        .forEach(
-            own ->
-                own.forEach(one -> transactionalIds.put(one.producerId(), one.transactionalId())));
+        .forEach(own ->
+            own.forEach(one -> transactionalIds.put(one.producerId(), one.transactionalId())));
     Map<String, Set<TopicPartition>> known = new HashMap<>();
     transactionalIds.values().forEach(id -> known.put(id, partitions(session, id)));
     return open.stream()
-        .filter(
-            found -> {
-              String id = transactionalIds.get(found.producer().producerId());
-              return id == null
-                  ? all
-                  : !known.getOrDefault(id, Set.of()).contains(found.partition());
-            })
+        .filter(found -> {
+          String id = transactionalIds.get(found.producer().producerId());
+          return id == null ? all : !known.getOrDefault(id, Set.of()).contains(found.partition());
+        })
         .toList();
   }
 

@@ -108,9 +108,8 @@ class OffsetsPropertyTest {
     void end(long producer, boolean itCommitted) {
       Map<Integer, Commit> ended = open.remove(producer);
       if (ended != null && itCommitted) {
-        ended.forEach(
-            (partition, commit) ->
-                committed.merge(partition, commit, (a, b) -> a.order() > b.order() ? a : b));
+        ended.forEach((partition, commit) ->
+            committed.merge(partition, commit, (a, b) -> a.order() > b.order() ? a : b));
       }
     }
 

@@ -74,13 +74,12 @@ class ShareStateTest {
     machine.replay(new ShareSnapshot(key, 0, new ShareState(0, 0, 0, 0, many), 0, 0), -1);
 
     long allocated =
-        Allocations.bytesOf(
-            () -> {
-              for (int i = 0; i < 500; i++) {
-                machine.replay(new ShareUpdate(key, 0, 1, i, i, List.of(done(79_997 - 2 * i))), -1);
-              }
-              return machine.savepoint();
-            });
+        Allocations.bytesOf(() -> {
+          for (int i = 0; i < 500; i++) {
+            machine.replay(new ShareUpdate(key, 0, 1, i, i, List.of(done(79_997 - 2 * i))), -1);
+          }
+          return machine.savepoint();
+        });
 
     assertThat(allocated).isLessThan(50_000_000);
   }

@@ -223,11 +223,10 @@ final class TransactionDriver {
   /** The states that were logged, oldest first. */
   List<TransactionState> loggedStates() {
     return driver.events().stream()
-        .flatMap(
-            event ->
-                event instanceof TransactionChanged changed
-                    ? Stream.of(changed.metadata().state())
-                    : Stream.<TransactionState>empty())
+        .flatMap(event ->
+            event instanceof TransactionChanged changed
+                ? Stream.of(changed.metadata().state())
+                : Stream.<TransactionState>empty())
         .toList();
   }
 

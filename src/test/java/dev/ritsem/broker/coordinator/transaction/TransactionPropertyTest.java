@@ -265,19 +265,17 @@ class TransactionPropertyTest {
       if (listing != null) {
         assertThat(listing.state().isClosed()).as("%s", listing.state()).isTrue();
       }
-      added.forEach(
-          (producer, partitions) -> {
-            ProducerIdAndEpoch raised =
-                new ProducerIdAndEpoch(
-                    producer.producerId(), (short) (producer.producerEpoch() + 1));
-            Set<TopicPartition> all = new HashSet<>(told.getOrDefault(raised, Set.of()));
-            all.addAll(told.getOrDefault(producer, Set.of()));
-            assertThat(all).as("told of %s", producer).containsAll(partitions);
-            Boolean promise = promised.get(producer);
-            if (promise != null) {
-              assertThat(result.get(raised)).as("end of %s", producer).isEqualTo(promise);
-            }
-          });
+      added.forEach((producer, partitions) -> {
+        ProducerIdAndEpoch raised =
+            new ProducerIdAndEpoch(producer.producerId(), (short) (producer.producerEpoch() + 1));
+        Set<TopicPartition> all = new HashSet<>(told.getOrDefault(raised, Set.of()));
+        all.addAll(told.getOrDefault(producer, Set.of()));
+        assertThat(all).as("told of %s", producer).containsAll(partitions);
+        Boolean promise = promised.get(producer);
+        if (promise != null) {
+          assertThat(result.get(raised)).as("end of %s", producer).isEqualTo(promise);
+        }
+      });
     }
   }
 }

@@ -71,14 +71,13 @@ class SchemaRegistryTest {
     try (RitsemCluster cluster =
         RitsemCluster.start(ClusterPlan.of(1).with("ritsem.http.address", "127.0.0.1:" + port))) {
       String console = "http://127.0.0.1:" + port;
-      awaitAsserted(
-          () ->
-              assertThat(
-                      send(HttpRequest.newBuilder(
-                                  URI.create(console + "/registry/subjects/names-value/versions"))
-                              .POST(BodyPublishers.ofString(SCHEMA)))
-                          .body())
-                  .startsWith("{\"id\":1,"));
+      awaitAsserted(() ->
+          assertThat(
+                  send(HttpRequest.newBuilder(
+                              URI.create(console + "/registry/subjects/names-value/versions"))
+                          .POST(BodyPublishers.ofString(SCHEMA)))
+                      .body())
+              .startsWith("{\"id\":1,"));
       try (KafkaProducer<byte[], byte[]> producer =
           new KafkaProducer<>(
               Map.of("bootstrap.servers", cluster.bootstrapServers()),
@@ -125,9 +124,8 @@ class SchemaRegistryTest {
         }
       }
 
-      awaitAsserted(
-          () ->
-              assertThat(get(registry + "/subjects/copied/versions").body()).isEqualTo("[1,2,3]"));
+      awaitAsserted(() ->
+          assertThat(get(registry + "/subjects/copied/versions").body()).isEqualTo("[1,2,3]"));
       assertThat(get(registry + "/schemas/ids/73/schema").body()).isEqualTo("\"int\"");
       assertThat(register(registry, "new")).startsWith("{\"id\":1,");
       assertThat(get(registry + "/subjects").body()).isEqualTo("[\"copied\",\"new\",\"own\"]");

@@ -176,12 +176,11 @@ class ControllerHostCoreTest {
         hosts.keySet().forEach(this::elect);
       }
       assertThat(hosts)
-          .allSatisfy(
-              (uid, host) -> {
-                assertThat(host.host()).contains(writer);
-                assertThat(host.runsHere(nowMs)).isEqualTo(uid == writer);
-                assertThat(host.isSettled(nowMs)).isTrue();
-              });
+          .allSatisfy((uid, host) -> {
+            assertThat(host.host()).contains(writer);
+            assertThat(host.runsHere(nowMs)).isEqualTo(uid == writer);
+            assertThat(host.isSettled(nowMs)).isTrue();
+          });
     }
 
     private void disturb(long member) {
@@ -222,11 +221,10 @@ class ControllerHostCoreTest {
       appoint(member, Set.of());
       int claimed = host(member).epoch();
       for (long other : host(member).uninformed()) {
-        messages.add(
-            () -> {
-              host(other).claimed(member, claimed);
-              messages.add(() -> host(member).confirmed(other, claimed));
-            });
+        messages.add(() -> {
+          host(other).claimed(member, claimed);
+          messages.add(() -> host(member).confirmed(other, claimed));
+        });
       }
     }
 

@@ -413,15 +413,14 @@ class CompactionPropertyTest {
       }
       model
           .newest(lastStableOffset)
-          .forEach(
-              (key, newest) -> {
-                Long offset = seen.remove(key);
-                if (newest.offset() < log.view().logStartOffset()) {
-                  assertThat(offset).as("what is left of %s", key).isNull();
-                } else if (newest.value() != null || offset != null) {
-                  assertThat(offset).as("newest offset of %s", key).isEqualTo(newest.offset());
-                }
-              });
+          .forEach((key, newest) -> {
+            Long offset = seen.remove(key);
+            if (newest.offset() < log.view().logStartOffset()) {
+              assertThat(offset).as("what is left of %s", key).isNull();
+            } else if (newest.value() != null || offset != null) {
+              assertThat(offset).as("newest offset of %s", key).isEqualTo(newest.offset());
+            }
+          });
       assertThat(seen).isEmpty();
     }
 

@@ -435,14 +435,13 @@ class LogDirectoryTest {
 
     directory
         .checkpoints()
-        .writeRecoveryPoints(
-            () -> {
-              deletion.start();
-              Patience.await(
-                  "the deletion has ended or waits",
-                  () -> !deletion.isAlive() || deletion.getState() == Thread.State.BLOCKED);
-              return List.of(log);
-            });
+        .writeRecoveryPoints(() -> {
+          deletion.start();
+          Patience.await(
+              "the deletion has ended or waits",
+              () -> !deletion.isAlive() || deletion.getState() == Thread.State.BLOCKED);
+          return List.of(log);
+        });
     deletion.join();
 
     assertThat(directory.stateOf(ID.topicPartition(), false).recoveryPoint()).isZero();

@@ -120,10 +120,9 @@ class StrayPartitionsTest {
   void aRemovalThatFailsIsReportedAndRepeated() throws IOException {
     StrayPartitions strays = new StrayPartitions(disk, DATA, clock);
     Path stray = strays.setAside(ID, DATA.resolve("orders-0"));
-    disk.beforeChange(
-        () -> {
-          throw new LogIoException("remove", stray, new IOException("Input/output error"));
-        });
+    disk.beforeChange(() -> {
+      throw new LogIoException("remove", stray, new IOException("Input/output error"));
+    });
     assertThatThrownBy(() -> strays.removeExpired(0)).isInstanceOf(LogIoException.class);
 
     disk.beforeChange(() -> {});

@@ -203,9 +203,8 @@ class ProducerStatesTest {
     producers.update(RecordBatch.at(placed(batch(0, 2, 1), 2), 0), null);
 
     assertThat(IntStream.rangeClosed(0, 3))
-        .filteredOn(
-            sequence ->
-                producers.mayRepeatDamaged(RecordBatch.at(batch(0, sequence, 1), 0), NOW_MS))
+        .filteredOn(sequence ->
+            producers.mayRepeatDamaged(RecordBatch.at(batch(0, sequence, 1), 0), NOW_MS))
         .containsExactly(1);
 
     producers.logStartsAt(3);

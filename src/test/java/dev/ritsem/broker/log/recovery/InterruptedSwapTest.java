@@ -31,12 +31,11 @@ class InterruptedSwapTest extends CompactedLogFixture {
     segment("d", "e", "f", "g");
     segment("h", "i", "j", "k");
     configure(config.with(TopicSettings.SEGMENT_BYTES, 400));
-    disk.beforeChange(
-        () -> {
-          if (disk.exists(SWAP)) {
-            moments.add(disk.copy());
-          }
-        });
+    disk.beforeChange(() -> {
+      if (disk.exists(SWAP)) {
+        moments.add(disk.copy());
+      }
+    });
     compact(0);
     disk.beforeChange(() -> {});
     assertThat(moments).isNotEmpty();

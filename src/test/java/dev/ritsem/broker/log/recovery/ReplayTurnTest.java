@@ -201,11 +201,10 @@ class ReplayTurnTest {
 
     Waiter(ReplayTurn turn) {
       task =
-          new FutureTask<>(
-              () -> {
-                turn.awaitFor(MANY);
-                return true;
-              });
+          new FutureTask<>(() -> {
+            turn.awaitFor(MANY);
+            return true;
+          });
       thread = new Thread(task);
       thread.start();
       while (thread.getState() == Thread.State.RUNNABLE) {

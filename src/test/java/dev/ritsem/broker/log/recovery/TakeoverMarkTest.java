@@ -72,12 +72,11 @@ class TakeoverMarkTest extends LogFixture {
       writeAsKafka(0, 10, 20, 30);
       tear(10);
       AtomicInteger changesLeft = new AtomicInteger(changes);
-      disk.beforeChange(
-          () -> {
-            if (changesLeft.decrementAndGet() < 0) {
-              throw new CancellationException();
-            }
-          });
+      disk.beforeChange(() -> {
+        if (changesLeft.decrementAndGet() < 0) {
+          throw new CancellationException();
+        }
+      });
       try {
         log = open(OpenState.UNKNOWN);
       } catch (CancellationException killed) {

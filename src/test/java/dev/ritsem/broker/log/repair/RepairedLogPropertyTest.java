@@ -251,11 +251,10 @@ public class RepairedLogPropertyTest {
           && follower.log().view().logEndOffset() == leader.view().logEndOffset()) {
         long timestampMs = batch.getValue().timestampMs();
         steps.add("look up the time of " + batch.getKey());
-        follower.unlessDamaged(
-            view ->
-                assertThat(view.offsetForTimestamp(timestampMs))
-                    .as("the offset for a time")
-                    .isEqualTo(leader.view().offsetForTimestamp(timestampMs)));
+        follower.unlessDamaged(view ->
+            assertThat(view.offsetForTimestamp(timestampMs))
+                .as("the offset for a time")
+                .isEqualTo(leader.view().offsetForTimestamp(timestampMs)));
       }
     }
 
@@ -264,14 +263,13 @@ public class RepairedLogPropertyTest {
       if (view.logStartOffset() < view.logEndOffset()) {
         long offset = random.nextLong(view.logStartOffset(), view.logEndOffset());
         steps.add("read " + offset);
-        follower.unlessDamaged(
-            current -> {
-              if (current.mayBlock(offset)) {
-                current.readAhead(offset, 200);
-              }
-              LogRead read = current.read(offset, 200, true, Long.MAX_VALUE);
-              BatchIterator.over(CommittedLogReader.bytes(read)).forEach(this::assertWritten);
-            });
+        follower.unlessDamaged(current -> {
+          if (current.mayBlock(offset)) {
+            current.readAhead(offset, 200);
+          }
+          LogRead read = current.read(offset, 200, true, Long.MAX_VALUE);
+          BatchIterator.over(CommittedLogReader.bytes(read)).forEach(this::assertWritten);
+        });
       }
     }
 

@@ -155,12 +155,11 @@ class SegmentPatchTest extends LogFixture {
     add(patch, batch(2));
     log.close();
     byte[] damaged = disk.content(SEGMENT);
-    disk.beforeChange(
-        () -> {
-          if (!Arrays.equals(damaged, segmentBytes())) {
-            throw new UncheckedIOException(new IOException("power loss"));
-          }
-        });
+    disk.beforeChange(() -> {
+      if (!Arrays.equals(damaged, segmentBytes())) {
+        throw new UncheckedIOException(new IOException("power loss"));
+      }
+    });
 
     assertThatThrownBy(patch::apply).hasRootCauseMessage("power loss");
     disk.undoUnforcedNames();

@@ -236,10 +236,9 @@ public final class DamagedFollower {
     return config.compacts()
         && segment.mayHaveGaps()
         && journaled.segments().stream()
-            .noneMatch(
-                known ->
-                    known.baseOffset() == segment.baseOffset()
-                        && known.checksum() != Segment.UNKNOWN_CHECKSUM);
+            .noneMatch(known ->
+                known.baseOffset() == segment.baseOffset()
+                    && known.checksum() != Segment.UNKNOWN_CHECKSUM);
   }
 
   private String damage(Path file, byte[] bytes, int batch, Random random) {

@@ -31,11 +31,10 @@ class DamagedProducerStateTest extends TwinLogFixture {
     endTransaction(ControlRecordType.ABORT);
     log.roll();
 
-    restart(
-        () -> {
-          disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TRANSACTION_INDEX));
-          disk.put(DIRECTORY.resolve(IndexChecksums.FILE_NAME), new byte[3]);
-        });
+    restart(() -> {
+      disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TRANSACTION_INDEX));
+      disk.put(DIRECTORY.resolve(IndexChecksums.FILE_NAME), new byte[3]);
+    });
 
     assertThat(log.view().abortedTransactions(RECORDS, RECORDS + 2)).hasSize(1);
   }

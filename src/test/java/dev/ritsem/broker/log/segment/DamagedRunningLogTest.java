@@ -213,12 +213,11 @@ class DamagedRunningLogTest {
     }
 
     void compact() {
-      keys.forEach(
-          (offset, key) -> {
-            if (keys.tailMap(offset, false).containsValue(key)) {
-              superseded.add(offset);
-            }
-          });
+      keys.forEach((offset, key) -> {
+        if (keys.tailMap(offset, false).containsValue(key)) {
+          superseded.add(offset);
+        }
+      });
       LogCleaning cleaning = log.cleaning();
       try {
         Compactions.finish(

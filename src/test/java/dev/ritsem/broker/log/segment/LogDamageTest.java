@@ -92,12 +92,11 @@ class LogDamageTest extends TwinLogFixture {
     log.roll();
     log.appendAsLeader(TestBatches.of(clock.nowMs(), "active"), 2);
     log.advanceHighWatermark(Long.MAX_VALUE);
-    restart(
-        () -> {
-          disk.put(file, backup);
-          disk.setLastModifiedMs(file, NOW_MS);
-          disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TIME_INDEX));
-        });
+    restart(() -> {
+      disk.put(file, backup);
+      disk.setLastModifiedMs(file, NOW_MS);
+      disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TIME_INDEX));
+    });
 
     log.applyRetention();
 
@@ -274,11 +273,10 @@ class LogDamageTest extends TwinLogFixture {
     log.advanceHighWatermark(Long.MAX_VALUE);
     Path segment = segments().get(segments().size() - 2);
     byte[] cut = Arrays.copyOf(disk.content(segment), disk.content(segment).length - 10);
-    restart(
-        () -> {
-          disk.put(segment, cut);
-          disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TIME_INDEX));
-        });
+    restart(() -> {
+      disk.put(segment, cut);
+      disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TIME_INDEX));
+    });
 
     log.applyRetention();
 

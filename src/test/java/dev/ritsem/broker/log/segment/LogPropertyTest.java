@@ -415,10 +415,9 @@ class LogPropertyTest {
         for (Segment segment : log.published().segments()) {
           ByteBuffer bytes = ByteBuffer.wrap(disk.content(segment.file().path()));
           assertThat(segment.health().damage())
-              .allMatch(
-                  one ->
-                      one.offsets().to() <= checkpoint.highWatermark()
-                          || hasBatchThatLooksCommitted(bytes, one));
+              .allMatch(one ->
+                  one.offsets().to() <= checkpoint.highWatermark()
+                      || hasBatchThatLooksCommitted(bytes, one));
         }
       }
       log.truncateTo(damage.get(0).from());
@@ -430,10 +429,8 @@ class LogPropertyTest {
           .filter(at -> RecordBatch.fits(bytes, at))
           .mapToObj(at -> RecordBatch.at(bytes, at))
           .filter(RecordBatch::hasValidCrc)
-          .anyMatch(
-              batch ->
-                  Math.max(batch.baseOffset(), damage.offsets().from())
-                      < checkpoint.highWatermark());
+          .anyMatch(batch ->
+              Math.max(batch.baseOffset(), damage.offsets().from()) < checkpoint.highWatermark());
     }
 
     /** After a restart the log may have fewer records, but all flushed ones. */

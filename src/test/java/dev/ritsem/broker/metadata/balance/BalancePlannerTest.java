@@ -56,12 +56,11 @@ class BalancePlannerTest {
           RandomCluster after = before.after(plan);
 
           assertThat(plan.moves())
-              .allSatisfy(
-                  move ->
-                      assertThat(move.after())
-                          .doesNotHaveDuplicates()
-                          .hasSameSizeAs(move.before())
-                          .isNotEqualTo(move.before()));
+              .allSatisfy(move ->
+                  assertThat(move.after())
+                      .doesNotHaveDuplicates()
+                      .hasSameSizeAs(move.before())
+                      .isNotEqualTo(move.before()));
           assertThat(plan.moves().stream().map(PlannedMove::partition)).doesNotHaveDuplicates();
           assertThat(after.sharedRacks()).isLessThanOrEqualTo(before.sharedRacks());
           assertThat(cost(after)).isLessThanOrEqualTo(cost(before) + costAllowed(before, plan));
@@ -286,13 +285,12 @@ class BalancePlannerTest {
         new RandomCluster(cluster.brokers(), partitions).plan(BalanceScope.LOAD, random);
 
     assertThat(plan.obstacles())
-        .anySatisfy(
-            obstacle -> {
-              assertThat(obstacle.subject()).isEqualTo("node " + first.replicas().get(0));
-              assertThat(obstacle.reason())
-                  .contains("more data than its fair share; topic0-0 alone is");
-              assertThat(obstacle.remedy()).startsWith("add partitions to topic topic0, unless");
-            });
+        .anySatisfy(obstacle -> {
+          assertThat(obstacle.subject()).isEqualTo("node " + first.replicas().get(0));
+          assertThat(obstacle.reason())
+              .contains("more data than its fair share; topic0-0 alone is");
+          assertThat(obstacle.remedy()).startsWith("add partitions to topic topic0, unless");
+        });
   }
 
   @Test

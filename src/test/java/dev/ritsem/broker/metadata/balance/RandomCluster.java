@@ -78,16 +78,15 @@ record RandomCluster(List<BalancedBroker> brokers, List<BalancedPartition> parti
     return new RandomCluster(
         brokers,
         partitions.stream()
-            .map(
-                one ->
-                    new BalancedPartition(
-                        one.id(),
-                        one.replicas(),
-                        one.inSync(),
-                        motion,
-                        one.bytes(),
-                        one.bytesIn(),
-                        one.bytesOut()))
+            .map(one ->
+                new BalancedPartition(
+                    one.id(),
+                    one.replicas(),
+                    one.inSync(),
+                    motion,
+                    one.bytes(),
+                    one.bytesIn(),
+                    one.bytesOut()))
             .toList());
   }
 
@@ -97,28 +96,26 @@ record RandomCluster(List<BalancedBroker> brokers, List<BalancedPartition> parti
     plan.moves().forEach(move -> moves.put(move.partition(), move));
     return new RandomCluster(
         IntStream.range(0, brokers.size())
-            .mapToObj(
-                index -> {
-                  BalancedBroker one = brokers.get(index);
-                  long more = plan.after().get(index).bytes() - plan.before().get(index).bytes();
-                  return new BalancedBroker(
-                      one.id(), one.rack(), one.standing(), one.freeBytes() - more);
-                })
+            .mapToObj(index -> {
+              BalancedBroker one = brokers.get(index);
+              long more = plan.after().get(index).bytes() - plan.before().get(index).bytes();
+              return new BalancedBroker(
+                  one.id(), one.rack(), one.standing(), one.freeBytes() - more);
+            })
             .toList(),
         partitions.stream()
-            .map(
-                one -> {
-                  PlannedMove move = moves.get(one.id());
-                  List<BrokerId> replicas = move == null ? one.replicas() : move.after();
-                  return new BalancedPartition(
-                      one.id(),
-                      replicas,
-                      replicas,
-                      one.motion(),
-                      one.bytes(),
-                      one.bytesIn(),
-                      one.bytesOut());
-                })
+            .map(one -> {
+              PlannedMove move = moves.get(one.id());
+              List<BrokerId> replicas = move == null ? one.replicas() : move.after();
+              return new BalancedPartition(
+                  one.id(),
+                  replicas,
+                  replicas,
+                  one.motion(),
+                  one.bytes(),
+                  one.bytesIn(),
+                  one.bytesOut());
+            })
             .toList());
   }
 

@@ -30,10 +30,9 @@ class CordonedLogDirsTest {
     cordon(2, "/a");
 
     assertThat(cluster.created("events", 20, 2).partitions())
-        .allSatisfy(
-            partition ->
-                assertThat(partition.replicas())
-                    .containsExactlyInAnyOrder(new BrokerId(0), new BrokerId(2)));
+        .allSatisfy(partition ->
+            assertThat(partition.replicas())
+                .containsExactlyInAnyOrder(new BrokerId(0), new BrokerId(2)));
 
     cordon(2, "/b,/a");
     assertThat(cluster.create(new NewTopic("more", 1, 2, Map.of())).message())

@@ -19,12 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupConfigChangesTest {
   private final GroupConfigChanges changes =
-      new GroupConfigChanges(
-          overrides -> {
-            if (overrides.containsKey("bad")) {
-              throw new WireException(ErrorCode.INVALID_CONFIG, "Unknown group config name: bad");
-            }
-          });
+      new GroupConfigChanges(overrides -> {
+        if (overrides.containsKey("bad")) {
+          throw new WireException(ErrorCode.INVALID_CONFIG, "Unknown group config name: bad");
+        }
+      });
   private ClusterImage image = ClusterImage.EMPTY;
 
   @Test

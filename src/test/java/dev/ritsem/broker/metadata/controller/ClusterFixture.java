@@ -350,23 +350,21 @@ public final class ClusterFixture {
 
     @Override
     public void validate(Map<String, String> overrides) {
-      overrides.forEach(
-          (key, value) -> {
-            if (!KEYS.contains(key)) {
-              throw new WireException(
-                  ErrorCode.INVALID_CONFIG, "Unknown topic config name: " + key);
-            }
-            boolean valid =
-                key.equals("many.members")
-                    || key.equals("unclean.leader.election.enable")
-                    || (key.equals("cleanup.policy")
-                        ? value.matches("(|delete|compact)(,(delete|compact))*")
-                        : value.matches("-?\\d+"));
-            if (!valid) {
-              throw new WireException(
-                  ErrorCode.INVALID_CONFIG, "Invalid value " + value + " for configuration " + key);
-            }
-          });
+      overrides.forEach((key, value) -> {
+        if (!KEYS.contains(key)) {
+          throw new WireException(ErrorCode.INVALID_CONFIG, "Unknown topic config name: " + key);
+        }
+        boolean valid =
+            key.equals("many.members")
+                || key.equals("unclean.leader.election.enable")
+                || (key.equals("cleanup.policy")
+                    ? value.matches("(|delete|compact)(,(delete|compact))*")
+                    : value.matches("-?\\d+"));
+        if (!valid) {
+          throw new WireException(
+              ErrorCode.INVALID_CONFIG, "Invalid value " + value + " for configuration " + key);
+        }
+      });
     }
 
     @Override

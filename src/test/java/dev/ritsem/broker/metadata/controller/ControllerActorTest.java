@@ -204,13 +204,12 @@ class ControllerActorTest {
       answer(create(controller, "topic-" + topic));
     }
     // Akka skips a snapshot while it deletes the previous one's events, until more events arrive.
-    Patience.awaitAsserted(
-        () -> {
-          answer(controller.ask(new ReserveProducerIds()));
-          assertThat(journal.persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))
-              .as("events that two snapshots have made superfluous are gone")
-              .hasSizeLessThan(15);
-        });
+    Patience.awaitAsserted(() -> {
+      answer(controller.ask(new ReserveProducerIds()));
+      assertThat(journal.persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))
+          .as("events that two snapshots have made superfluous are gone")
+          .hasSizeLessThan(15);
+    });
     ClusterImage before = publisher.current();
     stop(first);
 

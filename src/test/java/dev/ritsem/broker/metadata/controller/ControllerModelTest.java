@@ -148,11 +148,10 @@ class ControllerModelTest {
 
     private List<ReplicaAssignment> assignments() {
       return IntStream.rangeClosed(0, random.nextInt(3))
-          .mapToObj(
-              partition ->
-                  new ReplicaAssignment(
-                      random.nextInt(8) == 0 ? 5 : partition,
-                      random.ints(1 + random.nextInt(2), 0, 5).boxed().toList()))
+          .mapToObj(partition ->
+              new ReplicaAssignment(
+                  random.nextInt(8) == 0 ? 5 : partition,
+                  random.ints(1 + random.nextInt(2), 0, 5).boxed().toList()))
           .toList();
     }
 
@@ -263,12 +262,11 @@ class ControllerModelTest {
         .isGreaterThanOrEqualTo(ProducerIdsImage.of(before).next());
     BrokersImage.of(before)
         .byId()
-        .forEach(
-            (id, broker) -> {
-              BrokerRegistration now = BrokersImage.of(after).find(id);
-              assertThat(now).isNotNull();
-              assertThat(now.epoch()).isGreaterThanOrEqualTo(broker.epoch());
-            });
+        .forEach((id, broker) -> {
+          BrokerRegistration now = BrokersImage.of(after).find(id);
+          assertThat(now).isNotNull();
+          assertThat(now.epoch()).isGreaterThanOrEqualTo(broker.epoch());
+        });
     for (TopicImage topic : TopicsImage.of(before).all()) {
       TopicImage now = TopicsImage.of(after).find(topic.id());
       if (now == null) {

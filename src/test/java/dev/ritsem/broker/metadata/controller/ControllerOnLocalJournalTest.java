@@ -188,13 +188,12 @@ class ControllerOnLocalJournalTest {
     }
 
     private void check(ClusterImage image) {
-      answered.forEach(
-          (name, id) ->
-              assertThat(TopicsImage.of(image).find(name))
-                  .as(name)
-                  .isNotNull()
-                  .extracting(TopicImage::id)
-                  .isEqualTo(id));
+      answered.forEach((name, id) ->
+          assertThat(TopicsImage.of(image).find(name))
+              .as(name)
+              .isNotNull()
+              .extracting(TopicImage::id)
+              .isEqualTo(id));
       assertThat(TopicsImage.of(image).all()).extracting(TopicImage::name).isSubsetOf(asked);
     }
 

@@ -295,9 +295,8 @@ class HistoryRecorderTest {
         cluster.core.decide(cluster.image, new RecordChanges(changes));
 
     assertThat(result.events())
-        .allSatisfy(
-            event ->
-                assertThat(EventWrites.sizeOf(event)).isLessThanOrEqualTo(EventWrites.BYTES_MAX));
+        .allSatisfy(event ->
+            assertThat(EventWrites.sizeOf(event)).isLessThanOrEqualTo(EventWrites.BYTES_MAX));
     cluster.commit(result);
     assertThat(recorded()).hasSize(1_000).last().asString().startsWith("t10000 ");
   }

@@ -55,9 +55,8 @@ class RequestLimitsTest {
                 Collections.nCopies(70, NewPartitions.increaseTo(name, 2)), false, null));
 
     assertThat(requests)
-        .allSatisfy(
-            request ->
-                assertThatThrownBy(request::checkSize).hasMessageContaining("excessively large"));
+        .allSatisfy(request ->
+            assertThatThrownBy(request::checkSize).hasMessageContaining("excessively large"));
   }
 
   private static <T> List<T> tooMany(T entry) {

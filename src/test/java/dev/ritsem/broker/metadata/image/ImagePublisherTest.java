@@ -61,10 +61,9 @@ class ImagePublisherTest {
   @Test
   void aFailingSubscriberDoesNotAffectTheOthers() {
     List<ClusterImage> seen = new ArrayList<>();
-    publisher.subscribe(
-        image -> {
-          throw new IllegalStateException("meant to fail");
-        });
+    publisher.subscribe(image -> {
+      throw new IllegalStateException("meant to fail");
+    });
     publisher.subscribe(seen::add);
     publisher.publish(first);
 

@@ -195,11 +195,10 @@ class KraftTakeoverTest {
 
     assertThat(read().findings())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.prevents()).isTrue();
-              assertThat(finding.text()).contains("kafka-features upgrade --release-version 4.0");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.prevents()).isTrue();
+          assertThat(finding.text()).contains("kafka-features upgrade --release-version 4.0");
+        });
   }
 
   private KraftTakeover read() throws IOException {

@@ -102,11 +102,10 @@ class ControlMessagesTest {
     assertThat(messages).contains(ImageTransferPart.class, ControllerActor.NewerImage.class);
     assertThat(messages).hasSizeGreaterThan(25);
     return messages.stream()
-        .flatMap(
-            type ->
-                ControllerRequest.class.isAssignableFrom(type)
-                    ? Stream.of(type, new ReplyType(type))
-                    : Stream.of(type))
+        .flatMap(type ->
+            ControllerRequest.class.isAssignableFrom(type)
+                ? Stream.of(type, new ReplyType(type))
+                : Stream.of(type))
         .flatMap(type -> Stream.of(false, true).map(sparse -> new Case(type, sparse)))
         .map(test -> DynamicTest.dynamicTest(test.toString(), () -> arrives(test)));
   }

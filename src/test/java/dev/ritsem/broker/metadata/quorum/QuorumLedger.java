@@ -79,14 +79,13 @@ final class QuorumLedger {
   private void checkOlderRefused(QuorumEntry entry) {
     foundAtBegin
         .tailMap(entry.epoch(), false)
-        .forEach(
-            (epoch, found) -> {
-              if (epochs.contains(epoch)) {
-                assertThat(entry.index())
-                    .as("older writers are refused: entry %s, epoch %d", entry, epoch)
-                    .isLessThanOrEqualTo(found);
-              }
-            });
+        .forEach((epoch, found) -> {
+          if (epochs.contains(epoch)) {
+            assertThat(entry.index())
+                .as("older writers are refused: entry %s, epoch %d", entry, epoch)
+                .isLessThanOrEqualTo(found);
+          }
+        });
     if (epochs.add(entry.epoch())) {
       committed.values().forEach(this::checkOlderRefused);
     }

@@ -78,45 +78,41 @@ class QuorumMessageTest {
 
   @Test
   void everyMessageSurvivesTheWay() {
-    withSerialization(
-        serialization -> {
-          for (QuorumMessage message : messages()) {
-            byte[] bytes = serialization.serialize(message).get();
-            String manifest =
-                Serializers.manifestFor(serialization.findSerializerFor(message), message);
-            Object read =
-                serialization
-                    .deserialize(
-                        bytes, serialization.findSerializerFor(message).identifier(), manifest)
-                    .get();
-            assertThat(read).isEqualTo(message);
-          }
-        });
+    withSerialization(serialization -> {
+      for (QuorumMessage message : messages()) {
+        byte[] bytes = serialization.serialize(message).get();
+        String manifest =
+            Serializers.manifestFor(serialization.findSerializerFor(message), message);
+        Object read =
+            serialization
+                .deserialize(bytes, serialization.findSerializerFor(message).identifier(), manifest)
+                .get();
+        assertThat(read).isEqualTo(message);
+      }
+    });
   }
 
   @Test
   void everyKindOfMessageIsTried() {
     Stream<Class<?>> kinds =
         Stream.of(QuorumMessage.class.getPermittedSubclasses())
-            .flatMap(
-                kind ->
-                    kind.getPermittedSubclasses() == null
-                        ? Stream.of(kind)
-                        : Stream.of(kind.getPermittedSubclasses()));
+            .flatMap(kind ->
+                kind.getPermittedSubclasses() == null
+                    ? Stream.of(kind)
+                    : Stream.of(kind.getPermittedSubclasses()));
     assertThat(messages().stream().<Class<?>>map(Object::getClass).distinct())
         .containsExactlyInAnyOrderElementsOf(kinds.distinct().toList());
   }
 
   @Test
   void theLargestMessageFitsIntoAFrame() {
-    withSerialization(
-        serialization -> {
-          ByteBuffer payload = ByteBuffer.allocate(QuorumLimits.DEFAULT.entryBytes());
-          QuorumEntry large = new QuorumEntry(1, 1, Kind.FIRST, payload);
-          AppendRequest append =
-              new AppendRequest(WRITER, 1, 0, 0, List.of(ENTRY, large), 0, 0, List.of());
-          assertThat(serialization.serialize(append).get()).hasSizeLessThan(FRAME_BYTES / 2);
-        });
+    withSerialization(serialization -> {
+      ByteBuffer payload = ByteBuffer.allocate(QuorumLimits.DEFAULT.entryBytes());
+      QuorumEntry large = new QuorumEntry(1, 1, Kind.FIRST, payload);
+      AppendRequest append =
+          new AppendRequest(WRITER, 1, 0, 0, List.of(ENTRY, large), 0, 0, List.of());
+      assertThat(serialization.serialize(append).get()).hasSizeLessThan(FRAME_BYTES / 2);
+    });
   }
 
   /** Something that is tried with a node's serialization. */

@@ -121,29 +121,27 @@ final class QuorumSimulation {
 
     void start() {
       life++;
-      disk.beforeForce(
-          () -> {
-            if (!calm && random.nextInt(400) == 0) {
-              throw new PowerLoss();
-            }
-          });
-      guarded(
-          () -> {
-            log =
-                VoterLog.open(
-                    disk,
-                    DIRECTORY,
-                    uuids,
-                    SEGMENT_BYTES,
-                    ids.size() > 1 ? OnDamage.REPAIR : OnDamage.FAIL);
-            VoterLog opened = log;
-            QuorumMessageSink out = (to, message) -> send(id, to, message);
-            voter = new VoterCore(opened, id, out, LIMITS);
-            writer = new WriterCore(new WriterId(id, uuids.nextUuid()), named, out, random, LIMITS);
-            if (damaged || forgetful) {
-              checked = 0;
-            }
-          });
+      disk.beforeForce(() -> {
+        if (!calm && random.nextInt(400) == 0) {
+          throw new PowerLoss();
+        }
+      });
+      guarded(() -> {
+        log =
+            VoterLog.open(
+                disk,
+                DIRECTORY,
+                uuids,
+                SEGMENT_BYTES,
+                ids.size() > 1 ? OnDamage.REPAIR : OnDamage.FAIL);
+        VoterLog opened = log;
+        QuorumMessageSink out = (to, message) -> send(id, to, message);
+        voter = new VoterCore(opened, id, out, LIMITS);
+        writer = new WriterCore(new WriterId(id, uuids.nextUuid()), named, out, random, LIMITS);
+        if (damaged || forgetful) {
+          checked = 0;
+        }
+      });
     }
 
     /** The node learns of other voters. */
@@ -199,13 +197,12 @@ final class QuorumSimulation {
       if (core == null || kept == null) {
         return;
       }
-      guarded(
-          () -> {
-            for (int left = kept.segmentCount(); left > 0; left--) {
-              core.verify();
-            }
-            damaged &= kept.isIncomplete();
-          });
+      guarded(() -> {
+        for (int left = kept.segmentCount(); left > 0; left--) {
+          core.verify();
+        }
+        damaged &= kept.isIncomplete();
+      });
     }
 
     void tick() {
@@ -263,13 +260,12 @@ final class QuorumSimulation {
       currentEpoch = core.currentEpoch();
       checkWriterEpoch(writing);
       long from = Math.max(checked + 1, kept.start().index());
-      guarded(
-          () -> {
-            for (QuorumEntry entry : kept.read(from, core.committed(), Integer.MAX_VALUE)) {
-              ledger.committed(entry, id);
-            }
-            checked = Math.max(checked, core.committed());
-          });
+      guarded(() -> {
+        for (QuorumEntry entry : kept.read(from, core.committed(), Integer.MAX_VALUE)) {
+          ledger.committed(entry, id);
+        }
+        checked = Math.max(checked, core.committed());
+      });
       if (forgetful
           && !lostIncarnations.contains(core.id().incarnation())
           && core.id().incarnation().equals(core.contents().voterSet().incarnationOf(id))) {
@@ -458,14 +454,13 @@ final class QuorumSimulation {
     if (message instanceof CommittedEntriesResponse pulled && pulled.start() != null) {
       seen(PULLED_WITH_A_START);
     }
-    node.guarded(
-        () -> {
-          if (message instanceof ToVoter toVoter) {
-            voter.receive(toVoter, nowMs);
-          } else if (message instanceof ToWriter toWriter) {
-            writer.receive(toWriter, nowMs);
-          }
-        });
+    node.guarded(() -> {
+      if (message instanceof ToVoter toVoter) {
+        voter.receive(toVoter, nowMs);
+      } else if (message instanceof ToWriter toWriter) {
+        writer.receive(toWriter, nowMs);
+      }
+    });
   }
 
   void seen(String what) {

@@ -321,11 +321,10 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
           UUID disk = epoch.voterSet().incarnationOf(node.id);
           CompletableFuture<?> unused =
               change(writer, node.id, disk == null ? VoterSet.ABSENT : disk, false)
-                  .thenAccept(
-                      index -> {
-                        simulation.seen(QuorumSimulation.VOTER_REMOVED);
-                        name(named.stream().filter(id -> !id.equals(node.id)).toList());
-                      });
+                  .thenAccept(index -> {
+                    simulation.seen(QuorumSimulation.VOTER_REMOVED);
+                    name(named.stream().filter(id -> !id.equals(node.id)).toList());
+                  });
         }
         return;
       }
@@ -376,16 +375,15 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
       }
       CompletableFuture<?> unused =
           change(writer, id, VoterSet.ABSENT, true)
-              .whenComplete(
-                  (index, failure) -> {
-                    if (index != null) {
-                      simulation.seen(QuorumSimulation.VOTER_ADDED);
-                      removed.remove(id);
-                    } else if (failure instanceof WireException refused
-                        && refused.error() == ErrorCode.DUPLICATE_VOTER) {
-                      checkRemovalFailed(id, writer);
-                    }
-                  });
+              .whenComplete((index, failure) -> {
+                if (index != null) {
+                  simulation.seen(QuorumSimulation.VOTER_ADDED);
+                  removed.remove(id);
+                } else if (failure instanceof WireException refused
+                    && refused.error() == ErrorCode.DUPLICATE_VOTER) {
+                  checkRemovalFailed(id, writer);
+                }
+              });
     }
 
     /** The voter is in the set, if this is still the writer. */

@@ -89,17 +89,16 @@ final class SimulatedController {
     CompletableFuture<?> unused =
         writer
             .confirm(simulation.nowMs())
-            .whenComplete(
-                (confirmed, failure) -> {
-                  if (mine != node.life) {
-                    return;
-                  }
-                  if (confirmed == null) {
-                    recovering = false;
-                  } else {
-                    awaitCommitted(confirmed.committed(), confirmed.epoch(), 1_000);
-                  }
-                });
+            .whenComplete((confirmed, failure) -> {
+              if (mine != node.life) {
+                return;
+              }
+              if (confirmed == null) {
+                recovering = false;
+              } else {
+                awaitCommitted(confirmed.committed(), confirmed.epoch(), 1_000);
+              }
+            });
   }
 
   private void awaitCommitted(long index, int confirmedEpoch, int triesLeft) {
@@ -127,11 +126,10 @@ final class SimulatedController {
     }
     told.events
         .subMap(snapshot, false, Math.max(snapshot, toldEvent), true)
-        .forEach(
-            (n, content) ->
-                assertThat(found.get(n))
-                    .as("acknowledged events stay: event %d at %s", n, node)
-                    .isEqualTo(content));
+        .forEach((n, content) ->
+            assertThat(found.get(n))
+                .as("acknowledged events stay: event %d at %s", n, node)
+                .isEqualTo(content));
     found.forEach((n, content) -> assertThat(told.tried.get(content)).isEqualTo(n));
     told.recoveries++;
     active = true;
@@ -187,11 +185,10 @@ final class SimulatedController {
     append(
         new WriteEvents(ID, events),
         () ->
-            written.forEach(
-                (n, content) ->
-                    assertThat(told.events.put(n, content))
-                        .as("no sequence number is acknowledged twice: %d", n)
-                        .isNull()));
+            written.forEach((n, content) ->
+                assertThat(told.events.put(n, content))
+                    .as("no sequence number is acknowledged twice: %d", n)
+                    .isNull()));
   }
 
   /** Saves a snapshot, then deletes what lies before it, one after the other. */
@@ -231,21 +228,20 @@ final class SimulatedController {
     CompletableFuture<?> unused =
         writer
             .append(epoch, command.encode(), simulation.nowMs())
-            .whenComplete(
-                (index, failure) -> {
-                  if (index != null) {
-                    simulation.ledger.acknowledged(index, epoch);
-                  }
-                  if (mine != node.life || !active) {
-                    return;
-                  }
-                  underWay--;
-                  if (index == null) {
-                    active = false;
-                  } else {
-                    then.run();
-                  }
-                });
+            .whenComplete((index, failure) -> {
+              if (index != null) {
+                simulation.ledger.acknowledged(index, epoch);
+              }
+              if (mine != node.life || !active) {
+                return;
+              }
+              underWay--;
+              if (index == null) {
+                active = false;
+              } else {
+                then.run();
+              }
+            });
   }
 
   private static ByteBuffer bytes(long content, int padding) {

@@ -186,11 +186,10 @@ class WriterEpochTest {
 
     assertThat(sent)
         .filteredOn(AppendRequest.class::isInstance)
-        .anySatisfy(
-            message ->
-                assertThat(((AppendRequest) message).entries())
-                    .extracting(QuorumEntry::index)
-                    .containsExactly(9L, 10L, 11L));
+        .anySatisfy(message ->
+            assertThat(((AppendRequest) message).entries())
+                .extracting(QuorumEntry::index)
+                .containsExactly(9L, 10L, 11L));
     accept(1, 11);
     assertThat(writerEpoch.committed()).isEqualTo(8);
   }
@@ -457,17 +456,16 @@ class WriterEpochTest {
     VoterSet voterSet = VoterSet.of(incarnations);
     List<VoteResponse> votes =
         ids.stream()
-            .map(
-                id ->
-                    new VoteResponse(
-                        new VoterId(id, incarnation(id.value(), 0)),
-                        WRITER,
-                        EPOCH,
-                        10,
-                        3,
-                        8,
-                        voterSet,
-                        List.of()))
+            .map(id ->
+                new VoteResponse(
+                    new VoterId(id, incarnation(id.value(), 0)),
+                    WRITER,
+                    EPOCH,
+                    10,
+                    3,
+                    8,
+                    voterSet,
+                    List.of()))
             .toList();
     WriterLog log = new WriterLog(QuorumLimits.DEFAULT, 8, 2);
     log.add(new QuorumEntry(9, 3, Kind.WHOLE, ByteBuffer.allocate(1)));

@@ -258,12 +258,11 @@ class ContentDifferenceTest {
   private static List<ReplicaDigest> digests(String letters) {
     return IntStream.range(0, letters.length())
         .filter(id -> letters.charAt(id) != '-')
-        .mapToObj(
-            id ->
-                new ReplicaDigest(
-                    new BrokerId(id),
-                    Character.toUpperCase(letters.charAt(id)),
-                    Character.isLowerCase(letters.charAt(id))))
+        .mapToObj(id ->
+            new ReplicaDigest(
+                new BrokerId(id),
+                Character.toUpperCase(letters.charAt(id)),
+                Character.isLowerCase(letters.charAt(id))))
         .toList();
   }
 

@@ -168,10 +168,9 @@ class IsrChangesTest {
     long earlier = cluster.broker(0).epoch();
     cluster.register(0, null);
 
-    assertThatThrownBy(
-            () ->
-                cluster.core.decide(
-                    cluster.image, new AlterPartitions(B0, earlier, List.of(proposal(0, 1)))))
+    assertThatThrownBy(() ->
+            cluster.core.decide(
+                cluster.image, new AlterPartitions(B0, earlier, List.of(proposal(0, 1)))))
         .isInstanceOfSatisfying(
             WireException.class,
             e -> assertThat(e.error()).isEqualTo(ErrorCode.STALE_BROKER_EPOCH));

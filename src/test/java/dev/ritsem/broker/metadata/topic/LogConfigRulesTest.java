@@ -22,11 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LogConfigRulesTest {
   private final LogConfigRules rules =
-      new LogConfigRules(
-          () ->
-              Settings.of(
-                  LogSettings.all(),
-                  Map.of("log.cleanup.policy", new Settings.Given("compact,delete", "test"))));
+      new LogConfigRules(() ->
+          Settings.of(
+              LogSettings.all(),
+              Map.of("log.cleanup.policy", new Settings.Given("compact,delete", "test"))));
 
   @Test
   void acceptsAndRejectsTheSameValuesAsTheLog() {

@@ -146,12 +146,11 @@ class PartitionModelTest {
     private Stream<BrokerId> knownCopies(TopicPartition partition) {
       PartitionRegistration now = registration(partition);
       return complete(partition).stream()
-          .filter(
-              id ->
-                  now.isr().contains(id)
-                      || now.eligibleLeaders().contains(id)
-                      || (now.recovery().candidates().contains(id)
-                          && BrokersImage.of(cluster.image).find(id) != null));
+          .filter(id ->
+              now.isr().contains(id)
+                  || now.eligibleLeaders().contains(id)
+                  || (now.recovery().candidates().contains(id)
+                      && BrokersImage.of(cluster.image).find(id) != null));
     }
 
     /** An operator can remove the last copy, with its broker or with its replica. */
@@ -190,10 +189,9 @@ class PartitionModelTest {
           assertThat(partitions())
               .as("what it leads on could be led by nobody else")
               .filteredOn(partition -> registration(partition).isLedBy(broker.id()))
-              .allMatch(
-                  partition ->
-                      registration(partition).isr().stream()
-                          .noneMatch(id -> mayLead(registration(partition), id)));
+              .allMatch(partition ->
+                  registration(partition).isr().stream()
+                      .noneMatch(id -> mayLead(registration(partition), id)));
         }
       }
     }

@@ -52,10 +52,8 @@ class ReplicaPlacementTest {
               place(seed, brokers(6, id -> "rack" + id / 3), List.of(), 12, 2);
 
           assertThat(placed)
-              .allSatisfy(
-                  replicas ->
-                      assertThat(replicas.stream().map(id -> id.value() / 3).distinct())
-                          .hasSize(2));
+              .allSatisfy(replicas ->
+                  assertThat(replicas.stream().map(id -> id.value() / 3).distinct()).hasSize(2));
           assertThat(counts(placed, replicas -> replicas).values())
               .allSatisfy(count -> assertThat(count).isBetween(3L, 5L));
           assertThat(counts(placed, replicas -> replicas.subList(0, 1)).values()).containsOnly(2L);
@@ -121,11 +119,10 @@ class ReplicaPlacementTest {
     Map<String, Long> used = perRack(chosen);
     long most = Collections.max(used.values());
     perRack(all)
-        .forEach(
-            (rack, size) ->
-                assertThat(used.getOrDefault(rack, 0L))
-                    .as("%s of %s", rack, used)
-                    .isGreaterThanOrEqualTo(Math.min(size, most - 1)));
+        .forEach((rack, size) ->
+            assertThat(used.getOrDefault(rack, 0L))
+                .as("%s of %s", rack, used)
+                .isGreaterThanOrEqualTo(Math.min(size, most - 1)));
   }
 
   private static Map<String, Long> perRack(List<BrokerRegistration> brokers) {

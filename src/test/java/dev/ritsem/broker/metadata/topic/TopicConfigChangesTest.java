@@ -203,9 +203,8 @@ class TopicConfigChangesTest {
     List<ErrorCode> errors =
         IntStream.range(0, 60)
             .mapToObj(i -> new CreateTopics(List.of(new NewTopic("t" + i, 1, 1, large)), false))
-            .map(
-                request ->
-                    cluster.commit(cluster.core.decide(cluster.image, request)).get(0).error())
+            .map(request ->
+                cluster.commit(cluster.core.decide(cluster.image, request)).get(0).error())
             .toList();
 
     assertThat(errors).startsWith(ErrorCode.NONE).endsWith(ErrorCode.POLICY_VIOLATION);

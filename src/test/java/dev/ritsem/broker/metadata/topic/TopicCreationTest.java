@@ -29,14 +29,13 @@ class TopicCreationTest {
     assertThat(TopicsImage.of(cluster.image).find(topic.id())).isSameAs(topic);
     assertThat(topic.partitions())
         .hasSize(4)
-        .allSatisfy(
-            partition -> {
-              assertThat(partition.replicas()).hasSize(2).doesNotHaveDuplicates();
-              assertThat(partition.isr()).isEqualTo(partition.replicas());
-              assertThat(partition.leader()).isEqualTo(partition.preferredLeader());
-              assertThat(partition.leaderEpoch()).isZero();
-              assertThat(partition.partitionEpoch()).isZero();
-            });
+        .allSatisfy(partition -> {
+          assertThat(partition.replicas()).hasSize(2).doesNotHaveDuplicates();
+          assertThat(partition.isr()).isEqualTo(partition.replicas());
+          assertThat(partition.leader()).isEqualTo(partition.preferredLeader());
+          assertThat(partition.leaderEpoch()).isZero();
+          assertThat(partition.partitionEpoch()).isZero();
+        });
   }
 
   @Test
@@ -177,11 +176,10 @@ class TopicCreationTest {
     TopicImage topic = cluster.created("events", 6, 3);
 
     assertThat(topic.partitions())
-        .allSatisfy(
-            partition -> {
-              assertThat(partition.isr()).hasSize(2).doesNotContain(new BrokerId(1));
-              assertThat(partition.replicas()).endsWith(new BrokerId(1));
-            });
+        .allSatisfy(partition -> {
+          assertThat(partition.isr()).hasSize(2).doesNotContain(new BrokerId(1));
+          assertThat(partition.replicas()).endsWith(new BrokerId(1));
+        });
   }
 
   @Test

@@ -52,10 +52,8 @@ class TopicDeletionTest {
     assertThat(delete(TopicRef.of(schemas.id())))
         .extracting(TopicResult::error)
         .containsExactly(ErrorCode.POLICY_VIOLATION);
-    assertThatThrownBy(
-            () ->
-                SchemasTopic.checkConfigs(
-                    schemas.name(), Map.of("cleanup.policy", "compact,delete")))
+    assertThatThrownBy(() ->
+            SchemasTopic.checkConfigs(schemas.name(), Map.of("cleanup.policy", "compact,delete")))
         .hasMessageContaining("must not expire");
 
     Map<String, String> prepared =
@@ -133,10 +131,8 @@ class TopicDeletionTest {
     fixed.start(0, null);
     fixed.created("a", 1, 1);
 
-    assertThatThrownBy(
-            () ->
-                fixed.core.decide(
-                    fixed.image, new DeleteTopics(List.of(TopicRef.named("a")), null)))
+    assertThatThrownBy(() ->
+            fixed.core.decide(fixed.image, new DeleteTopics(List.of(TopicRef.named("a")), null)))
         .isInstanceOfSatisfying(
             WireException.class,
             e -> assertThat(e.error()).isEqualTo(ErrorCode.TOPIC_DELETION_DISABLED))

@@ -63,22 +63,20 @@ class ActorDispatchersTest {
     List<String> order = new ArrayList<>();
     ActorRef<String> actor =
         actors.spawn(
-            Behaviors.receiveMessage(
-                text -> {
-                  order.add(text + " on " + Thread.currentThread().getName());
-                  unused.ref().tell(text);
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage(text -> {
+              order.add(text + " on " + Thread.currentThread().getName());
+              unused.ref().tell(text);
+              return Behaviors.same();
+            }),
             "same-thread",
             ActorDispatchers.eventLoop(0));
 
     loops
         .loop(0)
-        .submit(
-            () -> {
-              actor.tell("told");
-              order.add("task ends on " + Thread.currentThread().getName());
-            })
+        .submit(() -> {
+          actor.tell("told");
+          order.add("task ends on " + Thread.currentThread().getName());
+        })
         .get(60, TimeUnit.SECONDS);
     unused.receiveMessage();
 
@@ -101,10 +99,9 @@ class ActorDispatchersTest {
   void anErrorThatNobodyCanHandleEndsTheActorSystem() throws Exception {
     ActorRef<String> actor =
         actors.spawn(
-            Behaviors.receiveMessage(
-                text -> {
-                  throw new OutOfMemoryError(text);
-                }),
+            Behaviors.receiveMessage(text -> {
+              throw new OutOfMemoryError(text);
+            }),
             "without-memory",
             ActorDispatchers.eventLoop(0));
 
@@ -115,11 +112,10 @@ class ActorDispatchersTest {
 
   private ActorRef<String> reporter(int loop, String name, ActorRef<String> threads) {
     return actors.spawn(
-        Behaviors.receiveMessage(
-            text -> {
-              threads.tell(Thread.currentThread().getName());
-              return Behaviors.same();
-            }),
+        Behaviors.receiveMessage(text -> {
+          threads.tell(Thread.currentThread().getName());
+          return Behaviors.same();
+        }),
         name,
         ActorDispatchers.eventLoop(loop));
   }

@@ -72,12 +72,11 @@ class BusyLoopTest {
     loops
         .executors()
         .get(0)
-        .execute(
-            () -> {
-              slow.subList(0, SLOW_ACTORS / 2).forEach(actor -> actor.tell(this::work));
-              other.tell(this::countAhead);
-              slow.subList(SLOW_ACTORS / 2, SLOW_ACTORS).forEach(actor -> actor.tell(this::work));
-            });
+        .execute(() -> {
+          slow.subList(0, SLOW_ACTORS / 2).forEach(actor -> actor.tell(this::work));
+          other.tell(this::countAhead);
+          slow.subList(SLOW_ACTORS / 2, SLOW_ACTORS).forEach(actor -> actor.tell(this::work));
+        });
 
     unfinished.await();
     assertThat(ahead.get()).isLessThan(AHEAD_MAX);
@@ -99,14 +98,13 @@ class BusyLoopTest {
     loops
         .executors()
         .get(0)
-        .execute(
-            () -> {
-              for (int i = 0; i < 10; i++) {
-                slow.subList(0, 30).forEach(actor -> actor.tell(message));
-                other.tell(() -> ahead.complete(messages - left.getCount()));
-                slow.subList(30, slow.size()).forEach(actor -> actor.tell(message));
-              }
-            });
+        .execute(() -> {
+          for (int i = 0; i < 10; i++) {
+            slow.subList(0, 30).forEach(actor -> actor.tell(message));
+            other.tell(() -> ahead.complete(messages - left.getCount()));
+            slow.subList(30, slow.size()).forEach(actor -> actor.tell(message));
+          }
+        });
 
     left.await();
     assertThat(ahead.get()).isLessThanOrEqualTo(2 * slow.size());
@@ -118,11 +116,10 @@ class BusyLoopTest {
     List<Integer> numbers = List.of(1, 2, 3, 4);
     Queue<Integer> order = new ConcurrentLinkedQueue<>();
 
-    behindSlowActors(
-        () -> {
-          numbers.forEach(number -> dispatcher.execute(() -> order.add(number)));
-          dispatcher.execute(this::countAhead);
-        });
+    behindSlowActors(() -> {
+      numbers.forEach(number -> dispatcher.execute(() -> order.add(number)));
+      dispatcher.execute(this::countAhead);
+    });
 
     ahead.get();
     assertThat(order).containsExactlyElementsOf(numbers);
@@ -134,11 +131,10 @@ class BusyLoopTest {
     loops
         .executors()
         .get(0)
-        .execute(
-            () -> {
-              slow.forEach(actor -> actor.tell(this::work));
-              queueing.run();
-            });
+        .execute(() -> {
+          slow.forEach(actor -> actor.tell(this::work));
+          queueing.run();
+        });
     unfinished.await();
   }
 
@@ -162,11 +158,10 @@ class BusyLoopTest {
   private ActorRef<Runnable> spawn(String name) {
     ActorRef<Runnable> actor =
         actors.spawn(
-            Behaviors.receiveMessage(
-                task -> {
-                  task.run();
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage(task -> {
+              task.run();
+              return Behaviors.same();
+            }),
             name,
             ActorDispatchers.eventLoop(0));
     CompletableFuture<Boolean> started = new CompletableFuture<>();

@@ -28,10 +28,8 @@ class PeerFrameTest {
   @Test
   void theBytesOfEveryFrameAreFixed() {
     assertThat(
-            hex(
-                to ->
-                    PeerFrame.writeFetch(
-                        to, 9, new FollowerFetchRequest(TOPIC, 3, 4, 5, -1, -1, 6))))
+            hex(to ->
+                PeerFrame.writeFetch(to, 9, new FollowerFetchRequest(TOPIC, 3, 4, 5, -1, -1, 6))))
         .isEqualTo(
             "00000042"
                 + "01"
@@ -53,12 +51,9 @@ class PeerFrameTest {
                 + "01020304050607081112131415161718"
                 + "00000003");
     assertThat(
-            hex(
-                to ->
-                    PeerFrame.writeAnswer(
-                        to,
-                        9,
-                        new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, 7, slice(2), 8))))
+            hex(to ->
+                PeerFrame.writeAnswer(
+                    to, 9, new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, 7, slice(2), 8))))
         .isEqualTo(
             "0000002f"
                 + "10"
@@ -69,19 +64,15 @@ class PeerFrameTest {
                 + "0000000000000007"
                 + "0000000000000008");
     assertThat(
-            hex(
-                to ->
-                    PeerFrame.writeAnswer(
-                        to, 9, new FollowerFetchResponse.StreamEnded(TOPIC, 3, 4))))
+            hex(to ->
+                PeerFrame.writeAnswer(to, 9, new FollowerFetchResponse.StreamEnded(TOPIC, 3, 4))))
         .isEqualTo("0000000d" + "19" + "0000000000000009" + "00000004");
     assertThat(
-            hex(
-                to ->
-                    PeerFrame.writeAnswer(
-                        to,
-                        9,
-                        new FollowerFetchResponse.Records(
-                            TOPIC, 3, 4, 5, 6, 7, RecordsSlice.EMPTY))))
+            hex(to ->
+                PeerFrame.writeAnswer(
+                    to,
+                    9,
+                    new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, 7, RecordsSlice.EMPTY))))
         .isEqualTo(
             "00000025"
                 + "11"
@@ -91,20 +82,18 @@ class PeerFrameTest {
                 + "0000000000000006"
                 + "0000000000000007");
     assertThat(
-            hex(
-                to ->
-                    PeerFrame.writeAnswer(
-                        to, 9, new FollowerFetchResponse.Diverging(TOPIC, 3, 4, -1, 6))))
+            hex(to ->
+                PeerFrame.writeAnswer(
+                    to, 9, new FollowerFetchResponse.Diverging(TOPIC, 3, 4, -1, 6))))
         .isEqualTo(
             "00000019" + "12" + "0000000000000009" + "00000004" + "ffffffff" + "0000000000000006");
     assertThat(
-            hex(
-                to ->
-                    PeerFrame.writeAnswer(
-                        to,
-                        9,
-                        new FollowerFetchResponse.Refused(
-                            TOPIC, 3, -1, ErrorCode.FENCED_LEADER_EPOCH))))
+            hex(to ->
+                PeerFrame.writeAnswer(
+                    to,
+                    9,
+                    new FollowerFetchResponse.Refused(
+                        TOPIC, 3, -1, ErrorCode.FENCED_LEADER_EPOCH))))
         .isEqualTo("0000000f" + "13" + "0000000000000009" + "ffffffff" + "004a");
     assertThat(hex(PeerFrame::writePing)).isEqualTo("00000001" + "20");
   }

@@ -146,12 +146,11 @@ final class SimulatedConnection implements FollowerConnectionPort {
       bytesToFollower -= frame.remaining();
       world.link().onFrame(frame, () -> {});
       if (!wasWritable && isWritable()) {
-        world.loop.execute(
-            () -> {
-              if (!endedAtLeader) {
-                session.onWritable();
-              }
-            });
+        world.loop.execute(() -> {
+          if (!endedAtLeader) {
+            session.onWritable();
+          }
+        });
       }
       if (world.random.nextInt(3) == 0) {
         break;

@@ -312,9 +312,8 @@ class DamagedReplicaTest {
             cluster.clock.advanceMs(50);
             return ALL.stream()
                 .map(id -> ((ReplicaHandle) cluster.partition(id)).log())
-                .allMatch(
-                    log ->
-                        log != null && log.logStartOffset() == 8 && !log.integrity().isSuspect());
+                .allMatch(log ->
+                    log != null && log.logStartOffset() == 8 && !log.integrity().isSuspect());
           });
     }
   }

@@ -192,9 +192,8 @@ class DeletedTopicsTest {
 
   private List<Path> snapshotFiles() {
     return disk.files().stream()
-        .filter(
-            file ->
-                file.toString().endsWith(".snapshot") && file.startsWith(HOME.resolve("journal")))
+        .filter(file ->
+            file.toString().endsWith(".snapshot") && file.startsWith(HOME.resolve("journal")))
         .toList();
   }
 }

@@ -57,11 +57,10 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
   public LeaderLink link(BrokerId leader) {
     return (topicId, partition, listener) -> {
       Direct direct = new Direct(leader, topicId, partition, listener);
-      thread.execute(
-          () -> {
-            followed.add(direct);
-            direct.look();
-          });
+      thread.execute(() -> {
+        followed.add(direct);
+        direct.look();
+      });
       return direct;
     };
   }
@@ -116,15 +115,14 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
 
     @Override
     public void fetch(FollowerFetchRequest next) {
-      thread.execute(
-          () -> {
-            if (source != null && !ended) {
-              fetch = next;
-              special = null;
-              toldHighWatermark = next.seenHighWatermark();
-              serve(next);
-            }
-          });
+      thread.execute(() -> {
+        if (source != null && !ended) {
+          fetch = next;
+          special = null;
+          toldHighWatermark = next.seenHighWatermark();
+          serve(next);
+        }
+      });
     }
 
     private void serve(FollowerFetchRequest served) {
@@ -181,11 +179,10 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
 
     @Override
     public void cancel() {
-      thread.execute(
-          () -> {
-            ended = true;
-            followed.remove(this);
-          });
+      thread.execute(() -> {
+        ended = true;
+        followed.remove(this);
+      });
     }
   }
 }

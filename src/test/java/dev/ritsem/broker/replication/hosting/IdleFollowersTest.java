@@ -235,11 +235,10 @@ class IdleFollowersTest {
 
   /** Time passes meanwhile: a leader pauses after a proposal that was refused. */
   private static void await(ReplicationTestCluster cluster, BooleanSupplier condition) {
-    Patience.awaitAsserted(
-        () -> {
-          cluster.clock.advanceMs(10);
-          assertThat(condition.getAsBoolean()).as(() -> describe(cluster)).isTrue();
-        });
+    Patience.awaitAsserted(() -> {
+      cluster.clock.advanceMs(10);
+      assertThat(condition.getAsBoolean()).as(() -> describe(cluster)).isTrue();
+    });
   }
 
   private static String describe(ReplicationTestCluster cluster) {
@@ -262,13 +261,12 @@ class IdleFollowersTest {
 
   private static void awaitValues(
       ReplicationTestCluster cluster, BrokerId id, List<String> values) {
-    Patience.awaitAsserted(
-        () -> {
-          CompletableFuture<Void> opening = logOf(cluster, id).opening(0);
-          if (opening != null) {
-            opening.get(60, TimeUnit.SECONDS);
-          }
-          assertThat(Batches.values(logOf(cluster, id))).isEqualTo(values);
-        });
+    Patience.awaitAsserted(() -> {
+      CompletableFuture<Void> opening = logOf(cluster, id).opening(0);
+      if (opening != null) {
+        opening.get(60, TimeUnit.SECONDS);
+      }
+      assertThat(Batches.values(logOf(cluster, id))).isEqualTo(values);
+    });
   }
 }

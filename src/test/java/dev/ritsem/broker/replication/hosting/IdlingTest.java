@@ -261,14 +261,13 @@ class IdlingTest {
 
     private void move(ReplicationTestNode node, int partition) {
       Path to = DISKS.get(random.nextInt(DISKS.size()));
-      Patience.awaitAsserted(
-          () ->
-              assertThat(
-                      node.replicas()
-                          .move(new TopicPartition("topic", partition), to)
-                          .toCompletableFuture()
-                          .get(60, TimeUnit.SECONDS))
-                  .isEqualTo(ErrorCode.NONE));
+      Patience.awaitAsserted(() ->
+          assertThat(
+                  node.replicas()
+                      .move(new TopicPartition("topic", partition), to)
+                      .toCompletableFuture()
+                      .get(60, TimeUnit.SECONDS))
+              .isEqualTo(ErrorCode.NONE));
     }
 
     /** They count for a replica in every state. */
@@ -299,22 +298,21 @@ class IdlingTest {
     /** Reads all records. */
     private void check(ReplicationTestNode node, int partition) {
       Known state = known[partition];
-      Patience.awaitAsserted(
-          () -> {
-            LogView log = find(node, partition).view().leaderLog(PartitionRead.NO_EPOCH);
-            CompletableFuture<Void> opening = log.opening(log.logStartOffset());
-            if (opening != null) {
-              opening.get(60, TimeUnit.SECONDS);
-              log = find(node, partition).view().leaderLog(PartitionRead.NO_EPOCH);
-            }
-            assertThat(log.logStartOffset()).isEqualTo(state.start);
-            assertThat(log.highWatermark()).isBetween((long) state.acknowledged, (long) state.sent);
-            assertThat(Batches.values(log))
-                .isEqualTo(
-                    IntStream.range((int) state.start, (int) log.highWatermark())
-                        .mapToObj(Integer::toString)
-                        .toList());
-          });
+      Patience.awaitAsserted(() -> {
+        LogView log = find(node, partition).view().leaderLog(PartitionRead.NO_EPOCH);
+        CompletableFuture<Void> opening = log.opening(log.logStartOffset());
+        if (opening != null) {
+          opening.get(60, TimeUnit.SECONDS);
+          log = find(node, partition).view().leaderLog(PartitionRead.NO_EPOCH);
+        }
+        assertThat(log.logStartOffset()).isEqualTo(state.start);
+        assertThat(log.highWatermark()).isBetween((long) state.acknowledged, (long) state.sent);
+        assertThat(Batches.values(log))
+            .isEqualTo(
+                IntStream.range((int) state.start, (int) log.highWatermark())
+                    .mapToObj(Integer::toString)
+                    .toList());
+      });
     }
   }
 }

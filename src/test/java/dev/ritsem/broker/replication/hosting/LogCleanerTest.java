@@ -212,13 +212,12 @@ class LogCleanerTest {
     Set<String> begun = new CopyOnWriteArraySet<>();
     CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
     FaultyDisk slow = new FaultyDisk(NioDisk.INSTANCE);
-    slow.beforeEach(
-        path -> {
-          if (path.endsWith(".log.cleaned")) {
-            begun.add(home.resolve("data").relativize(Path.of(path)).getName(0).toString());
-            mayEnd.join();
-          }
-        });
+    slow.beforeEach(path -> {
+      if (path.endsWith(".log.cleaned")) {
+        begun.add(home.resolve("data").relativize(Path.of(path)).getName(0).toString());
+        mayEnd.join();
+      }
+    });
     try (ReplicationTestNode node =
         ReplicationTestNode.withSettings(
             settings(Map.of("log.cleaner.backoff.ms", "20")),

@@ -79,11 +79,10 @@ class MaintenanceRoundsTest {
           () -> {
             if (Thread.currentThread().equals(thread)) {
               int before = rolls.incrementAndGet();
-              loop.execute(
-                  () -> {
-                    waitedFor.add(rolls.get() - before);
-                    unfinished.countDown();
-                  });
+              loop.execute(() -> {
+                waitedFor.add(rolls.get() - before);
+                unfinished.countDown();
+              });
             }
           };
 

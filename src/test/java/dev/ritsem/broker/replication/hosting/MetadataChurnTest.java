@@ -233,9 +233,8 @@ class MetadataChurnTest {
 
   private boolean hasSnapshot() {
     return disk.files().stream()
-        .anyMatch(
-            file ->
-                file.toString().endsWith(".snapshot") && file.startsWith(HOME.resolve("journal")));
+        .anyMatch(file ->
+            file.toString().endsWith(".snapshot") && file.startsWith(HOME.resolve("journal")));
   }
 
   private Disk stallingDisk() {
@@ -248,12 +247,11 @@ class MetadataChurnTest {
                 stalledCalls.incrementAndGet();
                 resumed.join();
               }
-              gates.forEach(
-                  (text, gate) -> {
-                    if (arguments != null && String.valueOf(arguments[0]).contains(text)) {
-                      gate.join();
-                    }
-                  });
+              gates.forEach((text, gate) -> {
+                if (arguments != null && String.valueOf(arguments[0]).contains(text)) {
+                  gate.join();
+                }
+              });
               try {
                 return method.invoke(disk, arguments);
               } catch (InvocationTargetException e) {

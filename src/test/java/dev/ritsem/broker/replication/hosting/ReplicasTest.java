@@ -300,12 +300,11 @@ class ReplicasTest {
         ReplicationTestNode.withSettings(settings, image, faulty.disk(), home, logDirs, clock)) {
       node.awaitReady();
       node.openAll();
-      faulty.beforeEach(
-          path -> {
-            if (path.contains("disk-1")) {
-              recovered.join();
-            }
-          });
+      faulty.beforeEach(path -> {
+        if (path.contains("disk-1")) {
+          recovered.join();
+        }
+      });
       try {
         node.publish(new TopicDeleted(FIRST_ID));
         Patience.await("the logs of the healthy disk are deleted", () -> !hasTopic(logDirs.get(1)));

@@ -219,12 +219,11 @@ public final class ReplicationTestCluster implements AutoCloseable {
   }
 
   private synchronized void tellAll() {
-    nodes.forEach(
-        (id, node) -> {
-          if (!isolated.contains(id)) {
-            node.tell(core.image());
-          }
-        });
+    nodes.forEach((id, node) -> {
+      if (!isolated.contains(id)) {
+        node.tell(core.image());
+      }
+    });
   }
 
   synchronized ClusterImage image() {

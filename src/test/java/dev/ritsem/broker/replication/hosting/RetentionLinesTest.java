@@ -67,10 +67,9 @@ class RetentionLinesTest {
       assertThat(log.lines())
           .hasSize(10)
           .doesNotHaveDuplicates()
-          .allMatch(
-              line ->
-                  line.matches(
-                      "rides-\\d+: retention deleted 1 segment; the local log now begins at offset 1"));
+          .allMatch(line ->
+              line.matches(
+                  "rides-\\d+: retention deleted 1 segment; the local log now begins at offset 1"));
 
       clock.advanceMs(10_000);
       appendWhenLogsBeginAt(node, 2);

@@ -27,14 +27,13 @@ class TruncationCheckpointsTest {
     }
     List<TruncationCheckpoints> self = new ArrayList<>();
     TruncationCheckpoints checkpoints =
-        new TruncationCheckpoints(
-            truncated -> {
-              writes.add(List.copyOf(truncated));
-              if (writes.size() == 1) {
-                logs.stream().skip(1).forEach(log -> during.add(self.get(0).write(log)));
-                assertThat(during).noneMatch(TruncationCheckpointsTest::isDone);
-              }
-            });
+        new TruncationCheckpoints(truncated -> {
+          writes.add(List.copyOf(truncated));
+          if (writes.size() == 1) {
+            logs.stream().skip(1).forEach(log -> during.add(self.get(0).write(log)));
+            assertThat(during).noneMatch(TruncationCheckpointsTest::isDone);
+          }
+        });
     self.add(checkpoints);
     assertThat(isDone(checkpoints.write(logs.get(0)))).isTrue();
     assertThat(writes).containsExactly(logs.subList(0, 1), logs.subList(1, 1_000));
@@ -45,12 +44,11 @@ class TruncationCheckpointsTest {
   void aFailedWriteFailsItsTruncationsAndNoLaterOnes() {
     List<RuntimeException> failures = new ArrayList<>(List.of(new IllegalStateException("full")));
     TruncationCheckpoints checkpoints =
-        new TruncationCheckpoints(
-            truncated -> {
-              if (!failures.isEmpty()) {
-                throw failures.remove(0);
-              }
-            });
+        new TruncationCheckpoints(truncated -> {
+          if (!failures.isEmpty()) {
+            throw failures.remove(0);
+          }
+        });
     assertThat(checkpoints.write(log(0)).toCompletableFuture()).isCompletedExceptionally();
     assertThat(checkpoints.write(log(1)).toCompletableFuture()).isCompletedWithValue(null);
   }

@@ -236,10 +236,9 @@ class JournalCrashTest {
 
   private static JournalStore open(SimulatedDisk disk) throws IOException {
     JournalRepairs repairs = new JournalRepairs();
-    repairs.reportTo(
-        () -> {
-          throw new AssertionError("a crash was taken for damage");
-        });
+    repairs.reportTo(() -> {
+      throw new AssertionError("a crash was taken for damage");
+    });
     return JournalStore.open(
         new JournalStore.Parts(disk, DIRECTORY, new ManualClock(1), SEGMENT_BYTES, repairs),
         Map.of());

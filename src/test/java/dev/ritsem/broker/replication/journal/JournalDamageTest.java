@@ -62,10 +62,9 @@ class JournalDamageTest {
 
     boolean isIn(byte[] file) {
       return IntStream.rangeClosed(0, file.length - bytes.length)
-          .anyMatch(
-              at ->
-                  matches(file, at, RecordBatch.LENGTH_AT, RecordBatch.PARTITION_LEADER_EPOCH_AT)
-                      && matches(file, at, RecordBatch.MAGIC_AT, bytes.length));
+          .anyMatch(at ->
+              matches(file, at, RecordBatch.LENGTH_AT, RecordBatch.PARTITION_LEADER_EPOCH_AT)
+                  && matches(file, at, RecordBatch.MAGIC_AT, bytes.length));
     }
 
     private boolean matches(byte[] file, int at, int from, int to) {
@@ -273,12 +272,11 @@ class JournalDamageTest {
 
   private void losePowerWhileOpening(SimulatedDisk disk, Random random) throws IOException {
     AtomicInteger changesLeft = new AtomicInteger(random.nextInt(40));
-    disk.beforeChange(
-        () -> {
-          if (changesLeft.decrementAndGet() < 0) {
-            throw new PowerLoss();
-          }
-        });
+    disk.beforeChange(() -> {
+      if (changesLeft.decrementAndGet() < 0) {
+        throw new PowerLoss();
+      }
+    });
     try {
       open(disk);
     } catch (PowerLoss expected) {
@@ -349,12 +347,11 @@ class JournalDamageTest {
     Set<Event> readable = new HashSet<>();
     for (Path segment : segments(disk)) {
       byte[] bytes = disk.content(segment);
-      batches.forEach(
-          (event, batch) -> {
-            if (batch.isIn(bytes)) {
-              readable.add(event);
-            }
-          });
+      batches.forEach((event, batch) -> {
+        if (batch.isIn(bytes)) {
+          readable.add(event);
+        }
+      });
     }
     return readable;
   }

@@ -71,11 +71,10 @@ class PersistentCountersTest {
     public CommandHandler<Add, String, String> commandHandler() {
       return newCommandHandlerBuilder()
           .forAnyState()
-          .onAnyCommand(
-              add ->
-                  Effect()
-                      .persist(Integer.toString(add.amount()))
-                      .thenRun(state -> add.replyTo().tell(Integer.parseInt(state))));
+          .onAnyCommand(add ->
+              Effect()
+                  .persist(Integer.toString(add.amount()))
+                  .thenRun(state -> add.replyTo().tell(Integer.parseInt(state))));
     }
 
     @Override

@@ -101,19 +101,17 @@ class FlushBacklogTest extends LogOwnerFixture {
     ReplicaHandle partition = partition(AWAITED);
     TestProbe<LogTasks.Task> ended = actors.probe(LogTasks.Task.class);
     actors.spawn(
-        Behaviors.<LogOwnerCommand>setup(
-            context -> {
-              LogTasks tasks = new LogTasks(partition, clock, blockingIo, context);
-              tasks.flushUnlessBusy(log);
-              tasks.truncateSoon(() -> log.truncateTo(1), log);
-              return Behaviors.receiveMessage(
-                  done -> {
-                    ended.ref().tell(((LogOwnerCommand.TaskDone) done).task());
-                    tasks.ended();
-                    tasks.doNext(log);
-                    return Behaviors.same();
-                  });
-            }),
+        Behaviors.<LogOwnerCommand>setup(context -> {
+          LogTasks tasks = new LogTasks(partition, clock, blockingIo, context);
+          tasks.flushUnlessBusy(log);
+          tasks.truncateSoon(() -> log.truncateTo(1), log);
+          return Behaviors.receiveMessage(done -> {
+            ended.ref().tell(((LogOwnerCommand.TaskDone) done).task());
+            tasks.ended();
+            tasks.doNext(log);
+            return Behaviors.same();
+          });
+        }),
         "tasks",
         ActorDispatchers.eventLoop(0));
 

@@ -269,10 +269,9 @@ class LogOwnerTest extends LogOwnerFixture {
   @Test
   void anErrorTakesTheReplicaOfflineAndNothingMoreIsAcknowledged() {
     ReplicaHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
-    faulty.refuseWith(
-        () -> {
-          throw new StackOverflowError("on purpose");
-        });
+    faulty.refuseWith(() -> {
+      throw new StackOverflowError("on purpose");
+    });
     faulty.refuse("write");
     partition.append(Batches.leaderOnly("a"), answers);
     assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -595,24 +594,22 @@ class LogOwnerTest extends LogOwnerFixture {
     try {
       for (int thread = 0; thread < threads; thread++) {
         int first = thread * appendsEach;
-        producers.execute(
-            () -> {
-              for (int i = first; i < first + appendsEach; i++) {
-                int number = i;
-                partition.append(
-                    Batches.leaderOnly("x"),
-                    result -> {
-                      answered.incrementAndGet(number);
-                      all.countDown();
-                    });
-                if (number == appendsEach / 2) {
-                  owner.tell(
-                      new LogOwnerCommand.Close(
-                          ErrorCode.NOT_LEADER_OR_FOLLOWER,
-                          actors.probe(LogOwner.Closed.class).ref()));
-                }
-              }
-            });
+        producers.execute(() -> {
+          for (int i = first; i < first + appendsEach; i++) {
+            int number = i;
+            partition.append(
+                Batches.leaderOnly("x"),
+                result -> {
+                  answered.incrementAndGet(number);
+                  all.countDown();
+                });
+            if (number == appendsEach / 2) {
+              owner.tell(
+                  new LogOwnerCommand.Close(
+                      ErrorCode.NOT_LEADER_OR_FOLLOWER, actors.probe(LogOwner.Closed.class).ref()));
+            }
+          }
+        });
       }
       assertThat(all.await(40, TimeUnit.SECONDS)).as("all were answered").isTrue();
       for (int i = 0; i < answered.length(); i++) {

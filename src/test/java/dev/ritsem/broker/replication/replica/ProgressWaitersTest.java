@@ -136,13 +136,12 @@ class ProgressWaitersTest {
         threads.execute(() -> follow(end, finished, threads));
       }
       Future<?> owner =
-          threads.submit(
-              () -> {
-                for (long offset = 1; offset <= end; offset++) {
-                  highWatermark.set(offset);
-                  waiters.fireNews();
-                }
-              });
+          threads.submit(() -> {
+            for (long offset = 1; offset <= end; offset++) {
+              highWatermark.set(offset);
+              waiters.fireNews();
+            }
+          });
       owner.get();
       assertThat(finished.await(30, TimeUnit.SECONDS)).as("all readers saw the end").isTrue();
       assertThat(waiters.size()).isZero();

@@ -44,17 +44,15 @@ class ReplayThreadsTest extends LogOwnerFixture {
     ReplicaHandle partition = partition(LogConfig.defaults());
     TestProbe<Task> submitted = actors.probe(Task.class);
     actors.spawn(
-        Behaviors.<LogOwnerCommand>setup(
-            context -> {
-              new LogTasks(partition, clock, blockingIo, context).doSoon(task, log);
-              submitted.ref().tell(task);
-              return Behaviors.receiveMessage(
-                  done -> {
-                    log.abandon();
-                    ended.ref().tell(((LogOwnerCommand.TaskDone) done).task());
-                    return Behaviors.stopped();
-                  });
-            }),
+        Behaviors.<LogOwnerCommand>setup(context -> {
+          new LogTasks(partition, clock, blockingIo, context).doSoon(task, log);
+          submitted.ref().tell(task);
+          return Behaviors.receiveMessage(done -> {
+            log.abandon();
+            ended.ref().tell(((LogOwnerCommand.TaskDone) done).task());
+            return Behaviors.stopped();
+          });
+        }),
         "tasks-" + logs,
         ActorDispatchers.eventLoop(0));
     submitted.expectMessage(task);

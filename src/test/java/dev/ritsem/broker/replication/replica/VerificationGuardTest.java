@@ -38,11 +38,10 @@ class VerificationGuardTest {
 
   @Test
   void aWaiterThatArrivesDuringTheNotificationIsNotifiedLast() {
-    guard.await(
-        verdict -> {
-          told.add("a");
-          assertThat(wait("c")).as("its verdict is on the way").isFalse();
-        });
+    guard.await(verdict -> {
+      told.add("a");
+      assertThat(wait("c")).as("its verdict is on the way").isFalse();
+    });
     wait("b");
     guard.settle(ErrorCode.NONE);
     assertThat(told).containsExactly("a", "b NONE", "c NONE");

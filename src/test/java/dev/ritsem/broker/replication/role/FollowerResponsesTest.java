@@ -122,9 +122,8 @@ class FollowerResponsesTest {
     commit(1, 1);
     RecordsSlice first = log.view().read(0, 1, true, 2).records();
 
-    assertThatThrownBy(
-            () ->
-                respond(new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 2, 0, 2, first)))
+    assertThatThrownBy(() ->
+            respond(new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 2, 0, 2, first)))
         .hasMessageContaining("cannot be applied");
   }
 

@@ -65,12 +65,11 @@ class LeaderRoleTransactionsTest {
   void aBatchThatArrivesWhileEarlierOnesPassTheGuardFollowsThem() {
     LeaderRole leading = leading(EPOCH, SELF);
     VerificationGuard guard = Objects.requireNonNull(guard(leading, 0, 0));
-    guard.await(
-        verdict -> {
-          append(leading, 0, 0, guard);
-          assertThat(guard(leading, 0, 2)).isSameAs(guard);
-          guard.await(later -> append(leading, 0, 2, guard));
-        });
+    guard.await(verdict -> {
+      append(leading, 0, 0, guard);
+      assertThat(guard(leading, 0, 2)).isSameAs(guard);
+      guard.await(later -> append(leading, 0, 2, guard));
+    });
     guard.await(verdict -> append(leading, 0, 1, guard));
 
     guard.settle(ErrorCode.NONE);
@@ -272,11 +271,8 @@ class LeaderRoleTransactionsTest {
     for (int producer = 0; producer < VerificationGuards.GUARDS_MAX; producer++) {
       assertThat(leading.guards().guard(log, "user", producer, (short) 0, 0, false)).isNotNull();
     }
-    assertThatThrownBy(
-            () ->
-                leading
-                    .guards()
-                    .guard(log, "user", VerificationGuards.GUARDS_MAX, (short) 0, 0, false))
+    assertThatThrownBy(() ->
+            leading.guards().guard(log, "user", VerificationGuards.GUARDS_MAX, (short) 0, 0, false))
         .isInstanceOfSatisfying(
             WireException.class,
             refused -> assertThat(refused.error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS));

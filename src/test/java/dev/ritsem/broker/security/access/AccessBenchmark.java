@@ -49,16 +49,15 @@ public class AccessBenchmark {
         .ask(
             new CreateAclRecords(
                 IntStream.range(0, ACLS)
-                    .mapToObj(
-                        i ->
-                            new AclRecord(
-                                ResourceType.TOPIC.code(),
-                                i % 2 == 0 ? AclRecord.LITERAL : AclRecord.PREFIXED,
-                                "department-%d.topic-%d".formatted(i % 100, i),
-                                "User:user-" + i % 1_000,
-                                AclRecord.ANY_NAME,
-                                AclOperation.READ.code(),
-                                3))
+                    .mapToObj(i ->
+                        new AclRecord(
+                            ResourceType.TOPIC.code(),
+                            i % 2 == 0 ? AclRecord.LITERAL : AclRecord.PREFIXED,
+                            "department-%d.topic-%d".formatted(i % 100, i),
+                            "User:user-" + i % 1_000,
+                            AclRecord.ANY_NAME,
+                            AclOperation.READ.code(),
+                            3))
                     .toList()))
         .toCompletableFuture()
         .join();

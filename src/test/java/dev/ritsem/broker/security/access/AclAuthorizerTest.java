@@ -245,12 +245,11 @@ class AclAuthorizerTest {
   @Test
   void theAuditLogHasOneLinePerDecision() {
     List<ILoggingEvent> lines =
-        logged(
-            () -> {
-              allows(ANN, AclOperation.WRITE, "t\n\"x");
-              new RequestAccess(ANN, authorizer)
-                  .allowsQuietly(AclOperation.WRITE, ResourceType.TOPIC, "omitted");
-            });
+        logged(() -> {
+          allows(ANN, AclOperation.WRITE, "t\n\"x");
+          new RequestAccess(ANN, authorizer)
+              .allowsQuietly(AclOperation.WRITE, ResourceType.TOPIC, "omitted");
+        });
 
     assertThat(lines)
         .singleElement()
@@ -264,10 +263,9 @@ class AclAuthorizerTest {
   @Test
   void manyDenialsWithLongNamesMakeAFewShortLines() {
     List<ILoggingEvent> lines =
-        logged(
-            () ->
-                IntStream.range(0, 100)
-                    .forEach(i -> allows(ANN, AclOperation.WRITE, i + "x".repeat(30_000))));
+        logged(() ->
+            IntStream.range(0, 100)
+                .forEach(i -> allows(ANN, AclOperation.WRITE, i + "x".repeat(30_000))));
 
     assertThat(lines).hasSize(10).allMatch(line -> line.getFormattedMessage().length() < 1_000);
   }
@@ -275,11 +273,10 @@ class AclAuthorizerTest {
   @Test
   void withoutALoginTheDenialsOfOneAddressDoNotHideThoseOfAnother() {
     List<ILoggingEvent> lines =
-        logged(
-            () -> {
-              IntStream.range(0, 100).forEach(i -> denyAnonymous("10.0.0.1"));
-              denyAnonymous("10.0.0.2");
-            });
+        logged(() -> {
+          IntStream.range(0, 100).forEach(i -> denyAnonymous("10.0.0.1"));
+          denyAnonymous("10.0.0.2");
+        });
 
     assertThat(lines).hasSize(11);
     assertThat(lines.get(10).getFormattedMessage()).contains("client=10.0.0.2");
@@ -288,10 +285,9 @@ class AclAuthorizerTest {
   @Test
   void manyAddressesWithoutALoginCannotFloodTheAuditLog() {
     List<ILoggingEvent> lines =
-        logged(
-            () ->
-                IntStream.range(0, 20_000)
-                    .forEach(i -> denyAnonymous("10.0." + (i / 256) + "." + (i % 256))));
+        logged(() ->
+            IntStream.range(0, 20_000)
+                .forEach(i -> denyAnonymous("10.0." + (i / 256) + "." + (i % 256))));
 
     assertThat(lines).hasSizeLessThanOrEqualTo(160);
   }

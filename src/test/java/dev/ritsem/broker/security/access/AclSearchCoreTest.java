@@ -116,18 +116,16 @@ class AclSearchCoreTest {
     List<AclRecord> onResource =
         acls.stream()
             .filter(acl -> acl.resourceType() == question.type().code())
-            .filter(
-                acl ->
-                    acl.patternType() == PatternType.PREFIXED.code()
-                        ? name.startsWith(acl.resourceName())
-                        : acl.resourceName().equals(name) || acl.resourceName().equals("*"))
+            .filter(acl ->
+                acl.patternType() == PatternType.PREFIXED.code()
+                    ? name.startsWith(acl.resourceName())
+                    : acl.resourceName().equals(name) || acl.resourceName().equals("*"))
             .toList();
     List<AclRecord> ofClient =
         onResource.stream()
-            .filter(
-                acl ->
-                    acl.principal().equals(question.principal().toString())
-                        || acl.principal().equals("User:*"))
+            .filter(acl ->
+                acl.principal().equals(question.principal().toString())
+                    || acl.principal().equals("User:*"))
             .filter(acl -> hosts(acl.host()).contains(question.client().getHostAddress()))
             .toList();
     if (ofClient.stream().anyMatch(acl -> denies(acl, question.operation()))) {

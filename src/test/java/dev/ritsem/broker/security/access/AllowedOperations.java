@@ -29,11 +29,10 @@ public final class AllowedOperations implements Authorizer {
   public List<AuthorizationResult> authorize(
       AuthorizableRequestContext request, List<Action> actions) {
     return actions.stream()
-        .map(
-            action ->
-                allowed.contains(action.operation() + " " + action.resourcePattern().name())
-                    ? AuthorizationResult.ALLOWED
-                    : AuthorizationResult.DENIED)
+        .map(action ->
+            allowed.contains(action.operation() + " " + action.resourcePattern().name())
+                ? AuthorizationResult.ALLOWED
+                : AuthorizationResult.DENIED)
         .toList();
   }
 

@@ -55,13 +55,12 @@ class PolicyPluginsTest {
         };
     try (PolicyPlugins policies = new PolicyPlugins(endless, null, Duration.ofMillis(20))) {
       // Repeated, because a busy machine may not even begin the call in time.
-      await(
-          () -> {
-            WireException refusal = evaluate(policies, TOPIC).orElseThrow();
-            assertThat(refusal.error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
-            assertThat(refusal).hasMessageContaining("in time");
-            return interrupted.getCount() == 0;
-          });
+      await(() -> {
+        WireException refusal = evaluate(policies, TOPIC).orElseThrow();
+        assertThat(refusal.error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(refusal).hasMessageContaining("in time");
+        return interrupted.getCount() == 0;
+      });
     }
   }
 
@@ -154,18 +153,15 @@ class PolicyPluginsTest {
 
   @Test
   void aClassThatCannotBeUsedIsNamedWithItsSetting() {
-    assertThatThrownBy(
-            () ->
-                PolicyPlugins.of(
-                    NodeSettings.of(
-                        Map.of("create.topic.policy.class.name", "org.example.Policy"))))
+    assertThatThrownBy(() ->
+            PolicyPlugins.of(
+                NodeSettings.of(Map.of("create.topic.policy.class.name", "org.example.Policy"))))
         .isInstanceOf(SettingsException.class)
         .hasMessageStartingWith(
             "create.topic.policy.class.name: class org.example.Policy not found");
-    assertThatThrownBy(
-            () ->
-                PolicyPlugins.of(
-                    NodeSettings.of(Map.of("alter.config.policy.class.name", "java.lang.String"))))
+    assertThatThrownBy(() ->
+            PolicyPlugins.of(
+                NodeSettings.of(Map.of("alter.config.policy.class.name", "java.lang.String"))))
         .isInstanceOf(SettingsException.class)
         .hasMessageStartingWith("alter.config.policy.class.name: java.lang.String");
   }

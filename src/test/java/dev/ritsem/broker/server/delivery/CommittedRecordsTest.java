@@ -115,12 +115,11 @@ class CommittedRecordsTest {
         records(
             offset -> response(offset < 7 ? batch(offset, NO_PRODUCER) : ByteBuffer.allocate(0)));
 
-    assertThatThrownBy(
-            () ->
-                records
-                    .find(new TreeSet<>(List.of(5L, 7L)), size -> true, () -> true)
-                    .toCompletableFuture()
-                    .get())
+    assertThatThrownBy(() ->
+            records
+                .find(new TreeSet<>(List.of(5L, 7L)), size -> true, () -> true)
+                .toCompletableFuture()
+                .get())
         .cause()
         .isInstanceOfSatisfying(
             WireException.class,

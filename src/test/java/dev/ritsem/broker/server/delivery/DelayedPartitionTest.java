@@ -405,14 +405,13 @@ class DelayedPartitionTest {
     LogView log = target.log().view();
     if (log.highWatermark() > 0) {
       log.read(0, 1 << 20, true, log.highWatermark())
-          .replay(
-              batch -> {
-                try (RecordIterator records = RecordIterator.over(batch)) {
-                  while (records.hasNext()) {
-                    offsets.add(Objects.requireNonNull(records.next().value()).getInt());
-                  }
-                }
-              });
+          .replay(batch -> {
+            try (RecordIterator records = RecordIterator.over(batch)) {
+              while (records.hasNext()) {
+                offsets.add(Objects.requireNonNull(records.next().value()).getInt());
+              }
+            }
+          });
     }
     return offsets;
   }

@@ -82,13 +82,12 @@ class DeliveryHeadersTest {
             DeliveryHeaders.stateAfter(
                 batchWith(forged, (short) -1), "source", DeliveredRecords.NONE))
         .isEqualTo(DeliveredRecords.NONE);
-    assertThatThrownBy(
-            () ->
-                BatchValidator.validate(
-                    batchWith(forged, RecordBatch.DELIVERY_EPOCH).buffer(),
-                    BatchRules.DEFAULTS,
-                    0,
-                    Origin.CLIENT))
+    assertThatThrownBy(() ->
+            BatchValidator.validate(
+                batchWith(forged, RecordBatch.DELIVERY_EPOCH).buffer(),
+                BatchRules.DEFAULTS,
+                0,
+                Origin.CLIENT))
         .isInstanceOf(BatchRejected.class)
         .hasMessageContaining("reserved for brokers");
   }

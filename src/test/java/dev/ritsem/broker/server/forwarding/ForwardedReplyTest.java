@@ -49,10 +49,9 @@ class ForwardedReplyTest {
           ApiKeys.ENVELOPE, 0, new EnvelopeRequestData().setRequestData(ByteBuffer.allocate(0)));
 
       new ForwardedReply(ApiKeys.DELETE_TOPICS, (short) 5, "User:a", handler.next().reply())
-          .sendLazily(
-              () -> {
-                throw new StackOverflowError();
-              });
+          .sendLazily(() -> {
+            throw new StackOverflowError();
+          });
 
       EnvelopeResponseData response =
           (EnvelopeResponseData) broker.receive(ApiKeys.ENVELOPE, 0).body();
@@ -71,12 +70,11 @@ class ForwardedReplyTest {
       AtomicReference<Thread> maker = new AtomicReference<>();
 
       new ForwardedReply(ApiKeys.DELETE_TOPICS, (short) 5, "User:a", handler.next().reply())
-          .sendLazily(
-              () -> {
-                maker.set(Thread.currentThread());
-                throw new MalformedRequestException(
-                    MalformedRequestException.Reason.MALFORMED, "equal hashes");
-              });
+          .sendLazily(() -> {
+            maker.set(Thread.currentThread());
+            throw new MalformedRequestException(
+                MalformedRequestException.Reason.MALFORMED, "equal hashes");
+          });
 
       EnvelopeResponseData response =
           (EnvelopeResponseData) broker.receive(ApiKeys.ENVELOPE, 0).body();

@@ -248,15 +248,14 @@ class AccessPermissionsTest {
                         .setName(SECRET)
                         .setPartitions(
                             List.of(new OffsetCommitRequestPartition().setCommittedOffset(1)))));
-    Patience.await(
-        () ->
-            ((OffsetCommitResponseData) client.ask(ApiKeys.OFFSET_COMMIT, 8, commit))
-                    .topics()
-                    .get(0)
-                    .partitions()
-                    .get(0)
-                    .errorCode()
-                == 0);
+    Patience.await(() ->
+        ((OffsetCommitResponseData) client.ask(ApiKeys.OFFSET_COMMIT, 8, commit))
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0)
+                .errorCode()
+            == 0);
   }
 
   @AfterAll

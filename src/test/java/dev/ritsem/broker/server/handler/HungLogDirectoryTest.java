@@ -161,13 +161,12 @@ class HungLogDirectoryTest {
   }
 
   private void hang(Predicate<String> atPath) {
-    disk.beforeEach(
-        path -> {
-          if (path.contains(HUNG) && atPath.test(path)) {
-            stuck.incrementAndGet();
-            recovered.join();
-          }
-        });
+    disk.beforeEach(path -> {
+      if (path.contains(HUNG) && atPath.test(path)) {
+        stuck.incrementAndGet();
+        recovered.join();
+      }
+    });
   }
 
   private void flood(ApiKeys api, int version, ApiMessage request) throws IOException {

@@ -171,9 +171,8 @@ class KeyedResultsTest {
                 .find("a")
                 .resultsByPartition())
         .hasSize(RESULTS)
-        .allMatch(
-            one ->
-                one.partitionErrorCode() == ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+        .allMatch(one ->
+            one.partitionErrorCode() == ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
   }
 
   @Test
@@ -268,13 +267,12 @@ class KeyedResultsTest {
   private static List<String> collidingWithSlots(int slots) {
     return IntStream.range(0, RESULTS)
         .map(i -> i * slots)
-        .mapToObj(
-            hash ->
-                ""
-                    + (char) (hash / 29_791)
-                    + (char) (hash / 961 % 31)
-                    + (char) (hash / 31 % 31)
-                    + (char) (hash % 31))
+        .mapToObj(hash ->
+            ""
+                + (char) (hash / 29_791)
+                + (char) (hash / 961 % 31)
+                + (char) (hash / 31 % 31)
+                + (char) (hash % 31))
         .toList();
   }
 

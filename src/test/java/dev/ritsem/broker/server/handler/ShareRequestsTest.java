@@ -110,16 +110,15 @@ class ShareRequestsTest {
                         .iterator()));
     FindCoordinatorRequestData coordinator =
         new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group));
-    Patience.await(
-        () -> {
-          // The first request creates the coordinator's topic.
-          client.ask(ApiKeys.FIND_COORDINATOR, FIND_VERSION, coordinator);
-          AlterShareGroupOffsetsResponseData response =
-              (AlterShareGroupOffsetsResponseData)
-                  client.ask(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, request);
-          return response.errorCode() == 0
-              && response.responses().iterator().next().partitions().get(0).errorCode() == 0;
-        });
+    Patience.await(() -> {
+      // The first request creates the coordinator's topic.
+      client.ask(ApiKeys.FIND_COORDINATOR, FIND_VERSION, coordinator);
+      AlterShareGroupOffsetsResponseData response =
+          (AlterShareGroupOffsetsResponseData)
+              client.ask(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, request);
+      return response.errorCode() == 0
+          && response.responses().iterator().next().partitions().get(0).errorCode() == 0;
+    });
   }
 
   private static ShareFetchRequestData request(String group, int epoch, int maxRecords) {
@@ -397,11 +396,10 @@ class ShareRequestsTest {
 
     assertThat(summary("never seen", wanted).partitions())
         .singleElement()
-        .satisfies(
-            partition -> {
-              assertThat(partition.errorCode()).isZero();
-              assertThat(partition.startOffset()).isEqualTo(-1);
-            });
+        .satisfies(partition -> {
+          assertThat(partition.errorCode()).isZero();
+          assertThat(partition.startOffset()).isEqualTo(-1);
+        });
     wanted.partitions().get(0).setPartition(-1);
     assertThat(summary("never seen", wanted).partitions())
         .singleElement()

@@ -267,13 +267,12 @@ final class TransactionClient {
     List<String> values = new ArrayList<>();
     MemoryRecords.readableRecords(WireRecords.bytesOf(part.records()))
         .batches()
-        .forEach(
-            batch -> {
-              if (!batch.isControlBatch()) {
-                batch.forEach(
-                    record -> values.add(StandardCharsets.UTF_8.decode(record.value()).toString()));
-              }
-            });
+        .forEach(batch -> {
+          if (!batch.isControlBatch()) {
+            batch.forEach(
+                record -> values.add(StandardCharsets.UTF_8.decode(record.value()).toString()));
+          }
+        });
     return values;
   }
 

@@ -347,14 +347,12 @@ class HeartbeatClientsTest {
     return new BrokerCrashDetector(
         images,
         PeerAddresses.registered(images, "PLAINTEXT"),
-        dialler(
-            task ->
-                ForkJoinPool.commonPool()
-                    .execute(
-                        () -> {
-                          task.run();
-                          lookedUp.incrementAndGet();
-                        })),
+        dialler(task ->
+            ForkJoinPool.commonPool()
+                .execute(() -> {
+                  task.run();
+                  lookedUp.incrementAndGet();
+                })),
         listener);
   }
 

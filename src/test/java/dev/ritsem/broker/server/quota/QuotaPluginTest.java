@@ -92,10 +92,8 @@ class QuotaPluginTest {
 
   @Test
   void aClassThatCannotBeUsedIsNamed() {
-    assertThatThrownBy(
-            () ->
-                QuotaPlugin.of(
-                    NodeSettings.of(Map.of("client.quota.callback.class", "example.None"))))
+    assertThatThrownBy(() ->
+            QuotaPlugin.of(NodeSettings.of(Map.of("client.quota.callback.class", "example.None"))))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("client.quota.callback.class: example.None cannot be used");
     assertThat(

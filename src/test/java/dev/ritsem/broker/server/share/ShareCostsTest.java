@@ -197,10 +197,9 @@ class ShareCostsTest {
         response.complete(produced(fits ? Errors.NONE : Errors.MESSAGE_TOO_LARGE));
       }
     } else if (request instanceof ReadShareGroupStateRequestData) {
-      unanswered.add(
-          () ->
-              response.complete(
-                  ReadShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0, 0, 0, stored)));
+      unanswered.add(() ->
+          response.complete(
+              ReadShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0, 0, 0, stored)));
     } else {
       response.complete(WriteShareGroupStateResponse.toResponseData(Uuid.ZERO_UUID, 0));
     }

@@ -68,14 +68,13 @@ class AddPartitionsToTxnSenderTest {
               new AddPartitionsToTxnTopicResult().setName(topic.name());
           topic
               .partitions()
-              .forEach(
-                  partition ->
-                      ofTopic
-                          .resultsByPartition()
-                          .add(
-                              new AddPartitionsToTxnPartitionResult()
-                                  .setPartitionIndex(partition)
-                                  .setPartitionErrorCode(error.code())));
+              .forEach(partition ->
+                  ofTopic
+                      .resultsByPartition()
+                      .add(
+                          new AddPartitionsToTxnPartitionResult()
+                              .setPartitionIndex(partition)
+                              .setPartitionErrorCode(error.code())));
           result.topicResults().add(ofTopic);
         }
         data.resultsByTransaction().add(result);
@@ -243,10 +242,9 @@ class AddPartitionsToTxnSenderTest {
 
     List.copyOf(sent).stream().skip(1).forEach(one -> one.answer(ErrorCode.NONE));
     assertThat(answers)
-        .allSatisfy(
-            answer ->
-                assertThat(answer.getNow(Map.of()))
-                    .isEqualTo(Map.of(ONE, ErrorCode.NONE, OTHER, ErrorCode.NONE)));
+        .allSatisfy(answer ->
+            assertThat(answer.getNow(Map.of()))
+                .isEqualTo(Map.of(ONE, ErrorCode.NONE, OTHER, ErrorCode.NONE)));
   }
 
   @Test

@@ -153,10 +153,8 @@ final class ConnectedNode implements AutoCloseable {
                   .get(1, TimeUnit.SECONDS);
       response
           .brokers()
-          .forEach(
-              one ->
-                  addresses.put(
-                      one.nodeId(), new BrokerAddress(one.nodeId(), one.host(), one.port())));
+          .forEach(one ->
+              addresses.put(one.nodeId(), new BrokerAddress(one.nodeId(), one.host(), one.port())));
       response.topics().stream().filter(one -> one.errorCode() == 0).forEach(this::publish);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

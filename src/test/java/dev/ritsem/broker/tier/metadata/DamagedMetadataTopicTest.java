@@ -69,12 +69,11 @@ class DamagedMetadataTopicTest {
       run(cluster);
       assertThat(written).isCompleted();
     }
-    cluster.changeResponses(
-        batch -> {
-          if (batch.baseOffset() == 1) {
-            flip(batch, batch.position() + position);
-          }
-        });
+    cluster.changeResponses(batch -> {
+      if (batch.baseOffset() == 1) {
+        flip(batch, batch.position() + position);
+      }
+    });
 
     TopicSegmentMetadata reader = cluster.node();
     reader.onPartitionLeadershipChanges(Set.of(ORDERS), Set.of());

@@ -50,10 +50,9 @@ class MetadataTopicTest {
   @Test
   void aWrongSettingIsNamed() {
     for (String wrong : List.of("many", "0", "9999999999")) {
-      assertThatThrownBy(
-              () ->
-                  MetadataTopicSettings.of(
-                      Map.of("remote.log.metadata.topic.num.partitions", wrong), 1))
+      assertThatThrownBy(() ->
+              MetadataTopicSettings.of(
+                  Map.of("remote.log.metadata.topic.num.partitions", wrong), 1))
           .isInstanceOf(SettingsException.class)
           .hasMessageContaining("rlmm.config.remote.log.metadata.topic.num.partitions=" + wrong);
     }

@@ -71,10 +71,9 @@ class SegmentMetadataSimulationTest {
           use(nodes.get(random.nextInt(nodes.size())));
         }
         cluster.step();
-        failures.forEach(
-            failure -> {
-              throw failure;
-            });
+        failures.forEach(failure -> {
+          throw failure;
+        });
       }
       cluster.heal();
       for (TopicSegmentMetadata node : nodes) {
@@ -86,9 +85,8 @@ class SegmentMetadataSimulationTest {
         assertThat(i).as("steps until all is written and read").isLessThan(STEPS_TO_THE_END);
         cluster.step();
       }
-      written.forEach(
-          (id, state) ->
-              assertThat(state(nodes.get(0), id)).isEqualTo(isDeleted(state) ? null : state));
+      written.forEach((id, state) ->
+          assertThat(state(nodes.get(0), id)).isEqualTo(isDeleted(state) ? null : state));
     }
 
     private void use(TopicSegmentMetadata node) {
@@ -104,9 +102,8 @@ class SegmentMetadataSimulationTest {
               node.addRemoteLogSegmentMetadata(
                       new RemoteLogSegmentMetadata(
                           id, start, start + 9, 1, 1, 1, 1, Map.of(0, start), false))
-                  .whenComplete(
-                      (done, failure) ->
-                          completed(node, id, RemoteLogSegmentState.COPY_SEGMENT_STARTED, failure));
+                  .whenComplete((done, failure) ->
+                      completed(node, id, RemoteLogSegmentState.COPY_SEGMENT_STARTED, failure));
         }
       }
     }

@@ -143,14 +143,13 @@ final class SimulatedMetadataTopic {
                     MetadataTopic.NAME,
                     id,
                     IntStream.range(0, PARTITIONS)
-                        .mapToObj(
-                            one ->
-                                new PartitionRegistration(
-                                    replicas,
-                                    replicas,
-                                    leaders[one] == 0 ? null : new BrokerId(leaders[one]),
-                                    epochs[one],
-                                    epochs[one]))
+                        .mapToObj(one ->
+                            new PartitionRegistration(
+                                replicas,
+                                replicas,
+                                leaders[one] == 0 ? null : new BrokerId(leaders[one]),
+                                epochs[one],
+                                epochs[one]))
                         .toList(),
                     Map.of())));
     images.publish(image);
@@ -294,16 +293,15 @@ final class SimulatedMetadataTopic {
         .topics()
         .get(0)
         .partitions()
-        .forEach(
-            one ->
-                partitions.add(
-                    new ListOffsetsPartitionResponse()
-                        .setPartitionIndex(one.partitionIndex())
-                        .setErrorCode(error(broker, one.partitionIndex()))
-                        .setOffset(
-                            one.timestamp() == MetadataRequests.LATEST
-                                ? end(one.partitionIndex())
-                                : 0)));
+        .forEach(one ->
+            partitions.add(
+                new ListOffsetsPartitionResponse()
+                    .setPartitionIndex(one.partitionIndex())
+                    .setErrorCode(error(broker, one.partitionIndex()))
+                    .setOffset(
+                        one.timestamp() == MetadataRequests.LATEST
+                            ? end(one.partitionIndex())
+                            : 0)));
     return new ListOffsetsResponseData()
         .setTopics(List.of(new ListOffsetsTopicResponse().setPartitions(partitions)));
   }

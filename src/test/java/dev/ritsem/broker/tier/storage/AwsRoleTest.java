@@ -83,9 +83,9 @@ class AwsRoleTest {
 
   private String json(Duration validFor) {
     return """
-        {"Code": "Success", "AccessKeyId": "id", "SecretAccessKey": "secret", "Token": "token",
-         "Expiration": "%s"}
-        """
+    {"Code": "Success", "AccessKeyId": "id", "SecretAccessKey": "secret", "Token": "token",
+     "Expiration": "%s"}
+    """
         .formatted(Instant.ofEpochMilli(clock.nowMs()).plus(validFor));
   }
 

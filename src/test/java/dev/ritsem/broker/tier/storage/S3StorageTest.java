@@ -146,12 +146,11 @@ class S3StorageTest extends StorageContract {
   void aDownloadWithoutProgressFailsOnce() throws Exception {
     CopiedSegment segment = segment(10_000);
     segment.copyTo(open());
-    s3.fail(
-        exchange -> {
-          exchange.sendResponseHeaders(206, 10_000);
-          exchange.getResponseBody().flush();
-          hang(exchange);
-        });
+    s3.fail(exchange -> {
+      exchange.sendResponseHeaders(206, 10_000);
+      exchange.getResponseBody().flush();
+      hang(exchange);
+    });
 
     assertThatThrownBy(() -> readAll(open(Duration.ofMillis(300)), segment))
         .hasMessageContainingAll("orders/", "at byte 0", "timed out");
@@ -181,11 +180,10 @@ class S3StorageTest extends StorageContract {
     RemoteStorageManager storage = open();
     CopiedSegment segment = segment(10_000);
     segment.copyTo(storage);
-    s3.fail(
-        exchange -> {
-          exchange.sendResponseHeaders(200, 0);
-          exchange.getResponseBody().write(segment.log());
-        });
+    s3.fail(exchange -> {
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().write(segment.log());
+    });
 
     try (InputStream in = storage.fetchLogSegment(segment.metadata(), 9_000)) {
       assertThat(in.readAllBytes()).isEqualTo(Arrays.copyOfRange(segment.log(), 9_000, 10_000));
@@ -239,18 +237,16 @@ class S3StorageTest extends StorageContract {
   void aStopEndsRunningUploads() throws Exception {
     RemoteStorageManager storage = open(Duration.ofMinutes(5));
     CountDownLatch began = new CountDownLatch(1);
-    s3.fail(
-        exchange -> {
-          began.countDown();
-          hang(exchange);
-        });
+    s3.fail(exchange -> {
+      began.countDown();
+      hang(exchange);
+    });
     CopiedSegment segment = segment(100);
     CompletableFuture<Void> copy =
-        Background.run(
-            () ->
-                assertThatThrownBy(() -> segment.copyTo(storage))
-                    .isInstanceOf(RetriableRemoteStorageException.class)
-                    .hasMessageContaining("the node is stopping"));
+        Background.run(() ->
+            assertThatThrownBy(() -> segment.copyTo(storage))
+                .isInstanceOf(RetriableRemoteStorageException.class)
+                .hasMessageContaining("the node is stopping"));
     began.await();
 
     storage.close();

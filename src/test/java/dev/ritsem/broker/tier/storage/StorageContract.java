@@ -177,11 +177,10 @@ public abstract class StorageContract {
     storage.deleteLogSegmentData(segment.metadata());
 
     assertThatNoException()
-        .isThrownBy(
-            () -> {
-              storage.deleteLogSegmentData(segment.metadata());
-              storage.deleteLogSegmentData(never.metadata());
-            });
+        .isThrownBy(() -> {
+          storage.deleteLogSegmentData(segment.metadata());
+          storage.deleteLogSegmentData(never.metadata());
+        });
   }
 
   @Test

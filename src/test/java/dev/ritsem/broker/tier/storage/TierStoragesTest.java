@@ -237,15 +237,11 @@ class TierStoragesTest {
     Map<String, String> settings =
         Map.of("ritsem.tier.s3.access.key.id", "set", "ritsem.tier.s3.secret.access.key", "d");
     assertThat(keys(settings, environment)).isEqualTo(new S3Credentials.Keys("set", "d", ""));
-    assertThatThrownBy(
-            () ->
-                keys(
-                    Map.of(),
-                    Map.of(
-                        "AWS_SHARED_CREDENTIALS_FILE",
-                        "/none",
-                        "AWS_EC2_METADATA_DISABLED",
-                        "true")))
+    assertThatThrownBy(() ->
+            keys(
+                Map.of(),
+                Map.of(
+                    "AWS_SHARED_CREDENTIALS_FILE", "/none", "AWS_EC2_METADATA_DISABLED", "true")))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("No S3 credentials found");
   }

@@ -226,10 +226,8 @@ class RecordSearchTest {
     } else {
       SimpleRecord[] records =
           LongStream.range(from, end)
-              .mapToObj(
-                  offset ->
-                      new SimpleRecord(
-                          TIME_MS, null, String.valueOf(offset).getBytes(UTF_8), headers))
+              .mapToObj(offset ->
+                  new SimpleRecord(TIME_MS, null, String.valueOf(offset).getBytes(UTF_8), headers))
               .toArray(SimpleRecord[]::new);
       partition.setRecords(MemoryRecords.withRecords(from, Compression.NONE, records));
     }

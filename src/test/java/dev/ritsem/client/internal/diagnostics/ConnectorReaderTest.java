@@ -183,9 +183,8 @@ class ConnectorReaderTest {
       logs.get(wanted.partition()).stream()
           .filter(batch -> RecordBatch.at(batch, 0).nextOffset() > wanted.fetchOffset())
           .findFirst()
-          .ifPresent(
-              batch ->
-                  found.setRecords(new WireRecords(new MemoryRecordsSlice(batch.duplicate()))));
+          .ifPresent(batch ->
+              found.setRecords(new WireRecords(new MemoryRecordsSlice(batch.duplicate()))));
       return new FetchResponseData()
           .setResponses(List.of(new FetchableTopicResponse().setPartitions(List.of(found))));
     }

@@ -255,10 +255,8 @@ class GroupReaderTest {
             Runnable::run);
     List<GroupLag> lags =
         List.of("a", "b", "deleted").stream()
-            .map(
-                id ->
-                    new GroupLag(
-                        id, "Stable", "consumer", 1, 0L, null, null, List.of(), null, null))
+            .map(id ->
+                new GroupLag(id, "Stable", "consumer", 1, 0L, null, null, List.of(), null, null))
             .toList();
 
     assertThat(new MemberCounts(full).count(lags)).isCompletedWithValue(Map.of("a", 0, "b", 0));
@@ -446,12 +444,11 @@ class GroupReaderTest {
             .setName(topic)
             .setPartitions(
                 IntStream.range(0, partitions)
-                    .mapToObj(
-                        i ->
-                            new OffsetFetchResponsePartitions()
-                                .setPartitionIndex(i)
-                                .setCommittedOffset(offset)
-                                .setMetadata(metadata))
+                    .mapToObj(i ->
+                        new OffsetFetchResponsePartitions()
+                            .setPartitionIndex(i)
+                            .setCommittedOffset(offset)
+                            .setMetadata(metadata))
                     .toList()));
   }
 
@@ -470,11 +467,10 @@ class GroupReaderTest {
                   .setGroups(
                       ((OffsetFetchRequestData) request)
                           .groups().stream()
-                              .map(
-                                  one ->
-                                      new OffsetFetchResponseGroup()
-                                          .setGroupId(one.groupId())
-                                          .setTopics(List.of(groups.get(one.groupId()))))
+                              .map(one ->
+                                  new OffsetFetchResponseGroup()
+                                      .setGroupId(one.groupId())
+                                      .setTopics(List.of(groups.get(one.groupId()))))
                               .toList());
           case CONSUMER_GROUP_DESCRIBE ->
               new ConsumerGroupDescribeResponseData()

@@ -137,12 +137,11 @@ class HoldingTransactionsTest {
     return new ListTransactionsResponseData()
         .setTransactionStates(
             producers.stream()
-                .map(
-                    id ->
-                        new ListTransactionsResponseData.TransactionState()
-                            .setTransactionalId("id-" + id)
-                            .setProducerId(id)
-                            .setTransactionState("Ongoing"))
+                .map(id ->
+                    new ListTransactionsResponseData.TransactionState()
+                        .setTransactionalId("id-" + id)
+                        .setProducerId(id)
+                        .setTransactionState("Ongoing"))
                 .toList());
   }
 

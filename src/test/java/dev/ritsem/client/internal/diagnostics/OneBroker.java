@@ -87,11 +87,10 @@ final class OneBroker {
   private DescribeLogDirsResponseData directories() {
     List<DescribeLogDirsTopic> topics =
         storedTopics.stream()
-            .map(
-                name ->
-                    new DescribeLogDirsTopic()
-                        .setName(name)
-                        .setPartitions(List.of(new DescribeLogDirsPartition())))
+            .map(name ->
+                new DescribeLogDirsTopic()
+                    .setName(name)
+                    .setPartitions(List.of(new DescribeLogDirsPartition())))
             .toList();
     return new DescribeLogDirsResponseData()
         .setErrorCode(directoriesError.code())

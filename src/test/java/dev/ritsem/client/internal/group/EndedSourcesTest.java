@@ -77,11 +77,10 @@ class EndedSourcesTest {
       offer(queue);
       await(() -> commits.get() == 2);
 
-      await(
-          () -> {
-            System.gc();
-            return ended.get() == null;
-          });
+      await(() -> {
+        System.gc();
+        return ended.get() == null;
+      });
       queue.complete();
     } finally {
       system.terminate();

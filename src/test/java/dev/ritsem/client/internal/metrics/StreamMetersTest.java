@@ -108,10 +108,9 @@ class StreamMetersTest {
 
   private StreamMeters stream(StreamMetric metric, Map<String, Long> byPartition) {
     StreamMeters meters = new StreamMeters(exporter, "shop", "billing");
-    meters.addReporter(
-        sample ->
-            byPartition.forEach(
-                (partition, value) -> sample.add(metric, value, "partition", partition)));
+    meters.addReporter(sample ->
+        byPartition.forEach(
+            (partition, value) -> sample.add(metric, value, "partition", partition)));
     meters.sample();
     return meters;
   }

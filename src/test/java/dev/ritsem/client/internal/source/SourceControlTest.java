@@ -25,11 +25,10 @@ class SourceControlTest {
     WeakReference<ConsumerMetrics> answer =
         new WeakReference<>(control.metrics().toCompletableFuture().join());
 
-    await(
-        () -> {
-          System.gc();
-          return answer.get() == null;
-        });
+    await(() -> {
+      System.gc();
+      return answer.get() == null;
+    });
     assertThat(control.isShutdown().toCompletableFuture()).isNotDone();
   }
 

@@ -66,16 +66,15 @@ final class SteppedTask implements AutoCloseable {
   private void process(TaskBatch batch, Consumer<ProcessedBatch> done) {
     records += batch.cut().records().size();
     timerFired |= batch.cut().ends().get(0).progressMs() >= TIMER_MS;
-    results.add(
-        () ->
-            done.accept(
-                new ProcessedBatch(
-                    batch,
-                    new BatchResult(
-                        List.of(),
-                        new StoreChanges(),
-                        timerFired ? Map.of() : Map.of(0, TIMER_MS),
-                        Map.of()))));
+    results.add(() ->
+        done.accept(
+            new ProcessedBatch(
+                batch,
+                new BatchResult(
+                    List.of(),
+                    new StoreChanges(),
+                    timerFired ? Map.of() : Map.of(0, TIMER_MS),
+                    Map.of()))));
   }
 
   int records() {
@@ -125,11 +124,10 @@ final class SteppedTask implements AutoCloseable {
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(1))
         .atMost(Duration.ofSeconds(20))
-        .until(
-            () -> {
-              step();
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          step();
+          return condition.getAsBoolean();
+        });
   }
 
   /** Each round of requests takes as long as a fetch without records. */

@@ -70,10 +70,9 @@ class SerializersInUseTest {
     assertThat(CollectionConverters.asJava(serialization.serializerByIdentity()).values())
         .filteredOn(one -> !(one instanceof GuardedSerializer || one instanceof UnusedSerializer))
         .extracting(one -> one.getClass().getName())
-        .allMatch(
-            name ->
-                name.matches(
-                    "akka.serialization.\\w+\\$?|akka.actor.typed.internal.MiscMessageSerializer"));
+        .allMatch(name ->
+            name.matches(
+                "akka.serialization.\\w+\\$?|akka.actor.typed.internal.MiscMessageSerializer"));
   }
 
   @Test

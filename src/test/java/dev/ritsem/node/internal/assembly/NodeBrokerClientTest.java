@@ -97,10 +97,9 @@ class NodeBrokerClientTest {
   @Test
   void aRequestFailsIfTheTimersHaveStopped() {
     assertThat(
-            fetch(
-                (delayMs, task) -> {
-                  throw new RejectedExecutionException();
-                }))
+            fetch((delayMs, task) -> {
+              throw new RejectedExecutionException();
+            }))
         .isCompletedExceptionally();
   }
 

@@ -46,11 +46,10 @@ class OwnSystemShutdownTest {
             .build();
     ActorSystem<Void> system =
         ActorSystem.create(
-            Behaviors.setup(
-                context -> {
-                  started.countDown();
-                  return stops;
-                }),
+            Behaviors.setup(context -> {
+              started.countDown();
+              return stops;
+            }),
             "stuck",
             ConfigFactory.parseString("akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off")
                 .withFallback(ConfigFactory.load()));

@@ -53,10 +53,10 @@ class ClusterFormationTest {
   private static final Config REMAINS_LEAVING =
       ConfigFactory.parseString(
           """
-  akka.cluster.leader-actions-interval = 1h
-  akka.cluster.downing-provider-class = ""
-  akka.coordinated-shutdown.run-by-actor-system-terminate = off
-  """);
+          akka.cluster.leader-actions-interval = 1h
+          akka.cluster.downing-provider-class = ""
+          akka.coordinated-shutdown.run-by-actor-system-terminate = off
+          """);
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final Queue<List<BrokerId>> missing = new ConcurrentLinkedQueue<>();
@@ -125,11 +125,10 @@ class ClusterFormationTest {
     ActorSystem<Void> other = system(settings(2, address(2)), ConfigFactory.empty());
     TestProbe<Object> received = TestProbe.create(other);
     other.systemActorOf(
-        Behaviors.receiveMessage(
-            message -> {
-              received.ref().tell(message);
-              return Behaviors.same();
-            }),
+        Behaviors.receiveMessage(message -> {
+          received.ref().tell(message);
+          return Behaviors.same();
+        }),
         ClusterFormation.NAME,
         Props.empty());
     voters = all.subList(0, 1);

@@ -36,10 +36,9 @@ class ClusterSettingsTest {
 
   @Test
   void anAddressWithoutVotersIsRefused() {
-    assertThatThrownBy(
-            () ->
-                ClusterSettings.clustered(
-                    settings(Map.of("ritsem.cluster.address", "localhost:9093")), ONE))
+    assertThatThrownBy(() ->
+            ClusterSettings.clustered(
+                settings(Map.of("ritsem.cluster.address", "localhost:9093")), ONE))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("controller.quorum.voters");
   }
@@ -89,11 +88,9 @@ class ClusterSettingsTest {
                     with(combined, "listener.security.protocol.map", protocols + "PLAINTEXT"))))
         .isEmpty();
     for (String protocol : List.of("SASL_SSL", "SASL_PLAINTEXT")) {
-      assertThatThrownBy(
-              () ->
-                  RemotingTls.of(
-                      settings(
-                          with(combined, "listener.security.protocol.map", protocols + protocol))))
+      assertThatThrownBy(() ->
+              RemotingTls.of(
+                  settings(with(combined, "listener.security.protocol.map", protocols + protocol))))
           .as(protocol)
           .isInstanceOf(SettingsException.class)
           .hasMessageContainingAll("CONTROLLER", "ssl.truststore.location");

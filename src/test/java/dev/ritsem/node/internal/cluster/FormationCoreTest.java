@@ -305,9 +305,8 @@ class FormationCoreTest {
             true,
             nodes.stream()
                 .filter(other -> other != this && other.cluster == cluster)
-                .map(
-                    other ->
-                        new Member(new BrokerId(other.id), address(other.id), linked(id, other.id)))
+                .map(other ->
+                    new Member(new BrokerId(other.id), address(other.id), linked(id, other.id)))
                 .toList());
       }
 
@@ -330,28 +329,27 @@ class FormationCoreTest {
         int sentLife = life;
         nodes.stream()
             .filter(other -> other != this && other.id <= voters)
-            .forEach(
-                other ->
-                    send(
-                        id,
-                        other.id,
-                        () -> {
-                          if (nowMs < other.startMs) {
-                            return;
-                          }
-                          FormationCore.Verdict verdict =
-                              other.core.onGreeting(nowMs, other.view(), null, self, asks);
-                          assertThat(verdict.refusal()).isNull();
-                          NodeAnnouncement answer = other.core.announcement(other.view(), null);
-                          send(
-                              other.id,
-                              id,
-                              () -> {
-                                if (life == sentLife) {
-                                  core.onAnswer(nowMs, answer, verdict.vote(), sentMs);
-                                }
-                              });
-                        }));
+            .forEach(other ->
+                send(
+                    id,
+                    other.id,
+                    () -> {
+                      if (nowMs < other.startMs) {
+                        return;
+                      }
+                      FormationCore.Verdict verdict =
+                          other.core.onGreeting(nowMs, other.view(), null, self, asks);
+                      assertThat(verdict.refusal()).isNull();
+                      NodeAnnouncement answer = other.core.announcement(other.view(), null);
+                      send(
+                          other.id,
+                          id,
+                          () -> {
+                            if (life == sentLife) {
+                              core.onAnswer(nowMs, answer, verdict.vote(), sentMs);
+                            }
+                          });
+                    }));
       }
 
       private void act(Decision decision) {

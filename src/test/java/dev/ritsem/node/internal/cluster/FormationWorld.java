@@ -151,11 +151,10 @@ final class FormationWorld {
   /** Whether a voter with the cluster's data has run all the time, with a good link to the node. */
   private boolean isWithinReachSince(FormingNode node, long sinceMs) {
     return nodes.stream()
-        .anyMatch(
-            other ->
-                !other.equals(node)
-                    && other.hasRunWithDataSince(sinceMs)
-                    && lastTrouble(node, other).untilMs() <= sinceMs);
+        .anyMatch(other ->
+            !other.equals(node)
+                && other.hasRunWithDataSince(sinceMs)
+                && lastTrouble(node, other).untilMs() <= sinceMs);
   }
 
   void reach(FormingNode node, Outcome outcome) {

@@ -363,10 +363,9 @@ final class FormingNode {
     @Override
     public List<MembershipView.Member> others() {
       return heardMs.keySet().stream()
-          .map(
-              other ->
-                  new MembershipView.Member(
-                      other.node().id, other.node().address(), !unreachable.contains(other)))
+          .map(other ->
+              new MembershipView.Member(
+                  other.node().id, other.node().address(), !unreachable.contains(other)))
           .toList();
     }
 

@@ -69,12 +69,11 @@ class VoterDiscoveryCoreTest {
                   .onAnswer(looking(asked + 1), nodes.get(asked).voters().orElse(List.of()));
             }
             assertThat(nodes)
-                .allSatisfy(
-                    node ->
-                        assertThat(node.voters())
-                            .satisfiesAnyOf(
-                                found -> assertThat(found).isEmpty(),
-                                found -> assertThat(found).contains(voters)));
+                .allSatisfy(node ->
+                    assertThat(node.voters())
+                        .satisfiesAnyOf(
+                            found -> assertThat(found).isEmpty(),
+                            found -> assertThat(found).contains(voters)));
           }
         });
   }

@@ -27,19 +27,17 @@ public class FeatureRules {
     Map<JavaClass, Set<JavaClass>> parts = parts(all);
     assertThat(parts.values()).as("the rule sees what belongs to features").noneMatch(Set::isEmpty);
 
-    parts.forEach(
-        (feature, own) ->
-            parts.forEach(
-                (other, foreign) -> {
-                  if (!feature.equals(other) && !takes(feature, other)) {
-                    assertThat(
-                            dependencies(own)
-                                .filter(used -> foreign.contains(used.getTargetClass()))
-                                .map(Dependency::getDescription))
-                        .as("%s does not take %s", feature.getSimpleName(), other.getSimpleName())
-                        .isEmpty();
-                  }
-                }));
+    parts.forEach((feature, own) ->
+        parts.forEach((other, foreign) -> {
+          if (!feature.equals(other) && !takes(feature, other)) {
+            assertThat(
+                    dependencies(own)
+                        .filter(used -> foreign.contains(used.getTargetClass()))
+                        .map(Dependency::getDescription))
+                .as("%s does not take %s", feature.getSimpleName(), other.getSimpleName())
+                .isEmpty();
+          }
+        }));
   }
 
   @ArchTest
@@ -75,11 +73,10 @@ public class FeatureRules {
       parts.put(
           feature,
           all.stream()
-              .filter(
-                  one ->
-                      nested.contains(one)
-                          || feature.equals(packages.get(subject(one.getPackageName())))
-                          || makes(nested, one))
+              .filter(one ->
+                  nested.contains(one)
+                      || feature.equals(packages.get(subject(one.getPackageName())))
+                      || makes(nested, one))
               .collect(Collectors.toSet()));
     }
     return parts;

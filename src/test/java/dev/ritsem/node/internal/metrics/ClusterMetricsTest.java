@@ -103,9 +103,8 @@ class ClusterMetricsTest {
     assertThat(lines())
         .filteredOn(line -> line.startsWith(HELD))
         .singleElement()
-        .satisfies(
-            line ->
-                assertThat(Integer.parseInt(line.substring(HELD.length()))).isBetween(480, 600));
+        .satisfies(line ->
+            assertThat(Integer.parseInt(line.substring(HELD.length()))).isBetween(480, 600));
   }
 
   @Test

@@ -153,12 +153,11 @@ public class TakeoverSimulationTest extends SimulationContract<TakeoverSimulatio
   /** The crash comes before any one change of the disk, or after the last. */
   private static void startAndCrash(KafkaLog kafka, OpenState state) {
     AtomicInteger changesLeft = new AtomicInteger(kafka.random.nextInt(CHANGES_BEFORE_CRASH_MAX));
-    kafka.disk.beforeChange(
-        () -> {
-          if (changesLeft.decrementAndGet() < 0) {
-            throw new CancellationException();
-          }
-        });
+    kafka.disk.beforeChange(() -> {
+      if (changesLeft.decrementAndGet() < 0) {
+        throw new CancellationException();
+      }
+    });
     try {
       kafka.open(state);
     } catch (CancellationException crash) {

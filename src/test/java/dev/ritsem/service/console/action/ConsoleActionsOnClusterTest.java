@@ -62,21 +62,20 @@ class ConsoleActionsOnClusterTest {
 
   /** Nodes of one machine take successive ports; other servers may have some of them. */
   private static void findConsoles(int first) {
-    awaitAsserted(
-        () -> {
-          for (int port = first; port < first + PORTS_TRIED && CONSOLES.size() < NODES; port++) {
-            String url = "http://127.0.0.1:" + port;
-            try {
-              HttpRequest request =
-                  HttpRequest.newBuilder(URI.create(url + "/api/me")).timeout(OTHER_PORT).build();
-              String me = HTTP.send(request, BodyHandlers.ofString()).body();
-              CONSOLES.put(JSON.readTree(me).path("node").asInt(), url);
-            } catch (IOException e) {
-              // Another server's port, or none.
-            }
-          }
-          assertThat(CONSOLES).hasSize(NODES);
-        });
+    awaitAsserted(() -> {
+      for (int port = first; port < first + PORTS_TRIED && CONSOLES.size() < NODES; port++) {
+        String url = "http://127.0.0.1:" + port;
+        try {
+          HttpRequest request =
+              HttpRequest.newBuilder(URI.create(url + "/api/me")).timeout(OTHER_PORT).build();
+          String me = HTTP.send(request, BodyHandlers.ofString()).body();
+          CONSOLES.put(JSON.readTree(me).path("node").asInt(), url);
+        } catch (IOException e) {
+          // Another server's port, or none.
+        }
+      }
+      assertThat(CONSOLES).hasSize(NODES);
+    });
   }
 
   @AfterAll

@@ -143,11 +143,10 @@ class WaitingReadingsTest {
               new ListTransactionsResponseData()
                   .setTransactionStates(
                       IntStream.range(0, count)
-                          .mapToObj(
-                              id ->
-                                  new TransactionState()
-                                      .setTransactionalId("id" + id)
-                                      .setTransactionState("Empty"))
+                          .mapToObj(id ->
+                              new TransactionState()
+                                  .setTransactionalId("id" + id)
+                                  .setTransactionState("Empty"))
                           .toList()));
       default -> slow;
     };
@@ -174,13 +173,12 @@ class WaitingReadingsTest {
                   .setName("t")
                   .setPartitions(
                       IntStream.range(0, count)
-                          .mapToObj(
-                              index ->
-                                  new MetadataResponsePartition()
-                                      .setPartitionIndex(index)
-                                      .setLeaderId(1)
-                                      .setReplicaNodes(List.of(1))
-                                      .setIsrNodes(List.of(1)))
+                          .mapToObj(index ->
+                              new MetadataResponsePartition()
+                                  .setPartitionIndex(index)
+                                  .setLeaderId(1)
+                                  .setReplicaNodes(List.of(1))
+                                  .setIsrNodes(List.of(1)))
                           .toList()));
     }
     return response;

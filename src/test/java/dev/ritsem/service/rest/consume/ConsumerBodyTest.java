@@ -67,10 +67,9 @@ class ConsumerBodyTest {
     List<String> items =
         IntStream.range(0, count)
             .mapToObj(partitions)
-            .map(
-                one ->
-                    "{\"topic\":\"%s\",\"partition\":%s,\"offset\":0}"
-                        .formatted(one.topic(), one.partition()))
+            .map(one ->
+                "{\"topic\":\"%s\",\"partition\":%s,\"offset\":0}"
+                    .formatted(one.topic(), one.partition()))
             .toList();
     return ConsumerBody.parse("{\"partitions\":%s,\"offsets\":%s}".formatted(items, items));
   }

@@ -98,11 +98,10 @@ class HttpConsumerTest {
 
     consumer.abort();
 
-    awaitAsserted(
-        () -> {
-          System.gc();
-          assertThat(partition.get()).isNull();
-        });
+    awaitAsserted(() -> {
+      System.gc();
+      assertThat(partition.get()).isNull();
+    });
     assertThat(poll).isNotDone();
     otherReads.complete(null);
     assertThatThrownBy(poll::join).hasMessageContaining("short of memory");
@@ -116,11 +115,10 @@ class HttpConsumerTest {
 
     consumer.assign(Set.of()).toCompletableFuture().join();
 
-    awaitAsserted(
-        () -> {
-          System.gc();
-          assertThat(partition.get()).isNull();
-        });
+    awaitAsserted(() -> {
+      System.gc();
+      assertThat(partition.get()).isNull();
+    });
   }
 
   @Test

@@ -241,11 +241,10 @@ class RecordPollTest {
   private static ListOffsetsResponseData offsets(ListOffsetsRequestData request) {
     List<ListOffsetsPartitionResponse> partitions =
         request.topics().get(0).partitions().stream()
-            .map(
-                one ->
-                    new ListOffsetsPartitionResponse()
-                        .setPartitionIndex(one.partitionIndex())
-                        .setOffset(one.timestamp() == ClusterReader.END ? 1 : 0))
+            .map(one ->
+                new ListOffsetsPartitionResponse()
+                    .setPartitionIndex(one.partitionIndex())
+                    .setOffset(one.timestamp() == ClusterReader.END ? 1 : 0))
             .toList();
     return new ListOffsetsResponseData()
         .setTopics(

@@ -43,12 +43,11 @@ class LongStringsTest {
     byte[] body = body(form, LONG);
 
     long allocated =
-        Allocations.bytesOf(
-            () ->
-                assertThatThrownBy(() -> parse(parser, body))
-                    .hasMessageContaining("must not exceed 1,000,000 characters")
-                    .isInstanceOfSatisfying(
-                        HttpException.class, fault -> assertThat(fault.status()).isEqualTo(413)));
+        Allocations.bytesOf(() ->
+            assertThatThrownBy(() -> parse(parser, body))
+                .hasMessageContaining("must not exceed 1,000,000 characters")
+                .isInstanceOfSatisfying(
+                    HttpException.class, fault -> assertThat(fault.status()).isEqualTo(413)));
 
     assertThat(allocated).isLessThan(ALLOCATED_BYTES_MAX);
   }

@@ -60,7 +60,8 @@ class ProduceBodyTest {
         parse(
                 """
                 {"ignored": {"a": [1]}, "records": [{"partition": 3, "key": "aw==", "value": "dg==",
-                  "timestamp": 17, "headers": [{"key": "h", "value": "eA=="}, {"key": "n"}]}]}""",
+                  "timestamp": 17, "headers": [{"key": "h", "value": "eA=="}, {"key": "n"}]}]}\
+                """,
                 EmbeddedFormat.BINARY)
             .get(0);
 

@@ -156,13 +156,11 @@ class RestApiTest {
         .contains("last sequence number is 1");
     assertThat(page(0, "/topics/journal/keys/1").at("/records/0/value").asText()).isEqualTo("tea");
     // The console learns of a new topic with its next reading of the cluster.
-    awaitAsserted(
-        () ->
-            assertThat(
-                    RestCluster.send(
-                            HttpRequest.newBuilder(URI.create(console + "/records/journal")))
-                        .body())
-                .contains("tea"));
+    awaitAsserted(() ->
+        assertThat(
+                RestCluster.send(HttpRequest.newBuilder(URI.create(console + "/records/journal")))
+                    .body())
+            .contains("tea"));
     assertThat(
             RestCluster.send(
                     HttpRequest.newBuilder(URI.create(console + "/topics/journal/records"))
@@ -315,7 +313,8 @@ class RestApiTest {
             "application/json",
             """
             {"topic_name": "managed", "partitions_count": 2, "replication_factor": 3,
-              "configs": [{"name": "retention.ms", "value": "1000000"}]}""");
+              "configs": [{"name": "retention.ms", "value": "1000000"}]}\
+            """);
 
     assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
     String topic = topics + "/managed";

@@ -20,7 +20,8 @@ class TypedBodyTest {
             """
             {"key": {"type": "STRING", "data": "42"}, "value": {"data": {"km": 5.0}, "type": "JSON"},
              "headers": [{"name": "h", "value": "eA=="}], "timestamp": "1970-01-01T00:00:01Z"}
-            {"partition_id": 3, "value": {"type": "BINARY", "data": "eA=="}}{"value": {"data": null}}""");
+            {"partition_id": 3, "value": {"type": "BINARY", "data": "eA=="}}{"value": {"data": null}}\
+            """);
 
     assertThat(records).hasSize(3);
     RecordToWrite first = records.get(0).record();

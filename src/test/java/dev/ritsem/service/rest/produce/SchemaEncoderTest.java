@@ -109,9 +109,8 @@ class SchemaEncoderTest {
     assertThat(others).noneMatch(CompletableFuture::isDone);
     attempts.runAll();
     assertThat(others)
-        .allSatisfy(
-            one ->
-                assertThat(one.getNow(List.of())).singleElement().matches(r -> r.fault() == null));
+        .allSatisfy(one ->
+            assertThat(one.getNow(List.of())).singleElement().matches(r -> r.fault() == null));
   }
 
   @Test

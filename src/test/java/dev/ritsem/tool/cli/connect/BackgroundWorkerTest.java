@@ -41,10 +41,9 @@ class BackgroundWorkerTest {
           new BackgroundWorker(new ConnectDirectory(directory), url, new PrintWriter(out));
 
       assertThatExceptionOfType(ToolException.class)
-          .isThrownBy(
-              () ->
-                  worker.start(
-                      List.of("sh", "-c", "echo 'ritsem connect start: it already runs'; exit 4")))
+          .isThrownBy(() ->
+              worker.start(
+                  List.of("sh", "-c", "echo 'ritsem connect start: it already runs'; exit 4")))
           .withMessage("it already runs")
           .satisfies(failure -> assertThat(failure.exitCode()).isEqualTo(4));
       assertThat(out.toString()).doesNotContain("running in the background");

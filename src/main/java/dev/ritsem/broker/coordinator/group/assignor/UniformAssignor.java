@@ -40,10 +40,9 @@ final class UniformAssignor implements PartitionAssignor {
     GroupSubscription aliased =
         new GroupSubscription(
             group.members().stream()
-                .map(
-                    one ->
-                        new MemberSubscription(
-                            ids.of(one.memberId()), null, one.topics(), one.previous()))
+                .map(one ->
+                    new MemberSubscription(
+                        ids.of(one.memberId()), null, one.topics(), one.previous()))
                 .toList(),
             group.partitions());
     AssignmentDraft draft = new AssignmentDraft(aliased);

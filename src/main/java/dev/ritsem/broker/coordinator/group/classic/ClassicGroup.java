@@ -215,17 +215,16 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
   public GroupMigration migration() {
     List<GroupMigration.Member> members =
         group.groupMembers().members().stream()
-            .map(
-                member ->
-                    new GroupMigration.Member(
-                        member.memberId(),
-                        member.instanceId(),
-                        member.clientId(),
-                        member.clientHost(),
-                        member.rebalanceTimeoutMs(),
-                        member.sessionTimeoutMs(),
-                        member.protocols(),
-                        recovery.lastAssignmentOf(member)))
+            .map(member ->
+                new GroupMigration.Member(
+                    member.memberId(),
+                    member.instanceId(),
+                    member.clientId(),
+                    member.clientHost(),
+                    member.rebalanceTimeoutMs(),
+                    member.sessionTimeoutMs(),
+                    member.protocols(),
+                    recovery.lastAssignmentOf(member)))
             .toList();
     String type = group.protocolType();
     return new GroupMigration(
@@ -257,15 +256,14 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
     String protocolName = stable ? group.protocolName() : null;
     List<ClassicGroupDescription.Member> members =
         group.groupMembers().members().stream()
-            .map(
-                member ->
-                    new ClassicGroupDescription.Member(
-                        member.memberId(),
-                        member.instanceId(),
-                        member.clientId(),
-                        member.clientHost(),
-                        stable ? member.metadata(protocolName) : Bytes.EMPTY,
-                        stable ? group.assignmentOf(member.memberId()) : Bytes.EMPTY))
+            .map(member ->
+                new ClassicGroupDescription.Member(
+                    member.memberId(),
+                    member.instanceId(),
+                    member.clientId(),
+                    member.clientHost(),
+                    stable ? member.metadata(protocolName) : Bytes.EMPTY,
+                    stable ? group.assignmentOf(member.memberId()) : Bytes.EMPTY))
             .toList();
     String type = group.protocolType();
     output.answer(

@@ -389,13 +389,12 @@ final class GroupMembers {
     long commonBytes =
         MEMBER_BYTES + SLOT_BYTES + heapBytes(protocols) + generationBytes(protocols);
     return metadata.members().stream()
-        .mapToLong(
-            member ->
-                commonBytes
-                    + textBytes(ClassicMember.logged(member, null), HeapSize::of)
-                    + sessionBytes(member.memberId())
-                    + member.subscription().length()
-                    + ConsumerProtocol.topicBytes(member.subscription()))
+        .mapToLong(member ->
+            commonBytes
+                + textBytes(ClassicMember.logged(member, null), HeapSize::of)
+                + sessionBytes(member.memberId())
+                + member.subscription().length()
+                + ConsumerProtocol.topicBytes(member.subscription()))
         .sum();
   }
 
@@ -468,10 +467,9 @@ final class GroupMembers {
     protocols.stream()
         .map(ClassicProtocol::name)
         .distinct()
-        .forEach(
-            name ->
-                supportedProtocols.merge(
-                    name, change, (before, by) -> before + by == 0 ? null : before + by));
+        .forEach(name ->
+            supportedProtocols.merge(
+                name, change, (before, by) -> before + by == 0 ? null : before + by));
   }
 
   /**

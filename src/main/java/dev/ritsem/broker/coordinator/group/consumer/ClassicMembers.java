@@ -267,11 +267,10 @@ final class ClassicMembers {
 
   private static ConsumerProtocol.Subscription subscription(JoinGroup join, String memberId) {
     return ConsumerProtocol.subscription(join.protocols().get(0).metadata())
-        .orElseThrow(
-            () ->
-                new WireException(
-                    ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
-                    "Member %s's subscription is malformed.".formatted(memberId)));
+        .orElseThrow(() ->
+            new WireException(
+                ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+                "Member %s's subscription is malformed.".formatted(memberId)));
   }
 
   private ConsumerGroupMemberMetadata mergedMetadata(

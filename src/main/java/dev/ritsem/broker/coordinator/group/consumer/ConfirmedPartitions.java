@@ -28,10 +28,9 @@ final class ConfirmedPartitions {
             : ofMembers.getOrDefault(memberId, HeldPartitions.NONE);
     HeldPartitions reported = has.among(partitions);
     HeldPartitions confirmed =
-        has.where(
-            (topic, n) ->
-                reported.contains(topic, n)
-                    || Objects.equals(before.epochOf(topic, n), has.epochOf(topic, n)));
+        has.where((topic, n) ->
+            reported.contains(topic, n)
+                || Objects.equals(before.epochOf(topic, n), has.epochOf(topic, n)));
     ofMembers.put(memberId, confirmed);
     return new OwnedPartitionsReport(partitions, occasion, confirmed);
   }
@@ -41,10 +40,8 @@ final class ConfirmedPartitions {
     ofMembers.computeIfPresent(
         memberId,
         (id, confirmed) ->
-            confirmed.where(
-                (topic, n) ->
-                    now.assigned().contains(topic, n)
-                        || now.pendingRevocation().contains(topic, n)));
+            confirmed.where((topic, n) ->
+                now.assigned().contains(topic, n) || now.pendingRevocation().contains(topic, n)));
   }
 
   /** Removes all other members. */

@@ -72,29 +72,26 @@ final class HeldPartitions {
   /** The partitions that match the condition. */
   HeldPartitions where(BiPredicate<TopicId, Integer> condition) {
     Builder kept = new Builder();
-    epochs.forEach(
-        (topic, numbers) ->
-            numbers.forEach(
-                (number, epoch) -> {
-                  if (condition.test(topic, number)) {
-                    kept.add(topic, number, epoch);
-                  }
-                }));
+    epochs.forEach((topic, numbers) ->
+        numbers.forEach((number, epoch) -> {
+          if (condition.test(topic, number)) {
+            kept.add(topic, number, epoch);
+          }
+        }));
     return kept.build();
   }
 
   /** Those that are among the given partitions, of which a client may send millions. */
   HeldPartitions among(Map<TopicId, List<Integer>> partitions) {
     Builder kept = new Builder();
-    partitions.forEach(
-        (topic, numbers) -> {
-          for (int number : numbers) {
-            Integer epoch = epochOf(topic, number);
-            if (epoch != null) {
-              kept.add(topic, number, epoch);
-            }
-          }
-        });
+    partitions.forEach((topic, numbers) -> {
+      for (int number : numbers) {
+        Integer epoch = epochOf(topic, number);
+        if (epoch != null) {
+          kept.add(topic, number, epoch);
+        }
+      }
+    });
     return kept.build();
   }
 

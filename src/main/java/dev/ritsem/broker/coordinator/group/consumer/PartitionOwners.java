@@ -35,18 +35,16 @@ final class PartitionOwners {
   }
 
   private void claim(String memberId, HeldPartitions held) {
-    held.forEach(
-        (topic, partition) ->
-            owners.computeIfAbsent(topic, id -> Shrinking.map()).put(partition, memberId));
+    held.forEach((topic, partition) ->
+        owners.computeIfAbsent(topic, id -> Shrinking.map()).put(partition, memberId));
   }
 
   private void release(String memberId, HeldPartitions held) {
-    held.forEach(
-        (topic, partition) -> {
-          Map<Integer, String> ofTopic = owners.get(topic);
-          if (ofTopic != null && ofTopic.remove(partition, memberId) && ofTopic.isEmpty()) {
-            owners.remove(topic);
-          }
-        });
+    held.forEach((topic, partition) -> {
+      Map<Integer, String> ofTopic = owners.get(topic);
+      if (ofTopic != null && ofTopic.remove(partition, memberId) && ofTopic.isEmpty()) {
+        owners.remove(topic);
+      }
+    });
   }
 }

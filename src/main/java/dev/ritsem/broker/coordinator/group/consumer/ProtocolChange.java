@@ -283,11 +283,10 @@ final class ProtocolChange {
     arrivals.forEach(arrival -> output.append(arrival.metadata));
     output.append(
         new ConsumerGroupMetadata(groupId, generation, core.subscriptions().topicsHash()));
-    arrivals.forEach(
-        arrival ->
-            output.append(
-                new ConsumerGroupTargetAssignmentMember(
-                    groupId, arrival.metadata.memberId(), arrival.assigned)));
+    arrivals.forEach(arrival ->
+        output.append(
+            new ConsumerGroupTargetAssignmentMember(
+                groupId, arrival.metadata.memberId(), arrival.assigned)));
     output.append(new ConsumerGroupTargetAssignmentMetadata(groupId, generation, nowMs));
     for (Arrival arrival : arrivals) {
       CurrentAssignment current =
@@ -394,13 +393,12 @@ final class ProtocolChange {
   private static Bytes write(
       int version, Map<TopicId, SortedSet<Integer>> partitions, Map<TopicId, String> names) {
     List<TopicPartition> named = new ArrayList<>();
-    partitions.forEach(
-        (id, numbers) -> {
-          String name = names.get(id);
-          if (name != null) {
-            numbers.forEach(number -> named.add(new TopicPartition(name, number)));
-          }
-        });
+    partitions.forEach((id, numbers) -> {
+      String name = names.get(id);
+      if (name != null) {
+        numbers.forEach(number -> named.add(new TopicPartition(name, number)));
+      }
+    });
     return ConsumerProtocol.writeAssignment(version, named);
   }
 

@@ -67,9 +67,8 @@ record TargetAssignment(
   /** Its events: first the members, then the epoch that makes them valid. */
   List<ConsumerGroupEvent> events(String groupId, long nowMs) {
     List<ConsumerGroupEvent> events = new ArrayList<>();
-    changed.forEach(
-        (memberId, target) ->
-            events.add(new ConsumerGroupTargetAssignmentMember(groupId, memberId, target)));
+    changed.forEach((memberId, target) ->
+        events.add(new ConsumerGroupTargetAssignmentMember(groupId, memberId, target)));
     events.add(new ConsumerGroupTargetAssignmentMetadata(groupId, epoch, nowMs));
     return events;
   }

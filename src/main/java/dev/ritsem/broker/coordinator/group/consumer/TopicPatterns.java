@@ -172,19 +172,16 @@ public final class TopicPatterns implements TopicMatcher {
   private void matchTogether(String groupId, List<String> patterns, Subscriber subscriber) {
     List<CompletableFuture<PatternMatch>> matches =
         patterns.stream()
-            .map(
-                regex ->
-                    match(subscriber.account(), regex, subscriber.mayDescribe())
-                        .toCompletableFuture())
+            .map(regex ->
+                match(subscriber.account(), regex, subscriber.mayDescribe()).toCompletableFuture())
             .toList();
     Callbacks.logFailure(
         CompletableFuture.allOf(matches.toArray(CompletableFuture<?>[]::new))
-            .thenRun(
-                () ->
-                    passOn(
-                        groupId,
-                        subscriber.account(),
-                        matches.stream().map(CompletableFuture::join).toList())));
+            .thenRun(() ->
+                passOn(
+                    groupId,
+                    subscriber.account(),
+                    matches.stream().map(CompletableFuture::join).toList())));
   }
 
   /** An account has half of the room, and a larger result takes all of that. */
@@ -210,10 +207,8 @@ public final class TopicPatterns implements TopicMatcher {
       String account, String regex, Predicate<String> mayDescribe) {
     return thread
         .run(account, () -> matchNow(regex, mayDescribe))
-        .exceptionally(
-            failure ->
-                new PatternMatch(
-                    regex, List.of(), images.get().version(), refusal(regex, failure)));
+        .exceptionally(failure ->
+            new PatternMatch(regex, List.of(), images.get().version(), refusal(regex, failure)));
   }
 
   private PatternMatch matchNow(String regex, Predicate<String> mayDescribe) {

@@ -222,11 +222,9 @@ public final class GroupOffsets {
         committed.stream()
             .filter(one -> !state.isOpen(one.partition()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new WireException(
-                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "The last commit is not replicated yet"));
+            .orElseThrow(() ->
+                new WireException(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE, "The last commit is not replicated yet"));
     output.append(
         new OffsetCommitted(
             groupId, entry.partition().topic(), entry.partition().partition(), entry.offset()));

@@ -46,11 +46,8 @@ final class AssignedPartitions {
       FieldWriter out, Map<TopicId, SortedMap<Integer, Integer>> partitions) {
     out.arrayLength(partitions.size());
     new TreeMap<>(partitions)
-        .forEach(
-            (topic, epochs) ->
-                out.uuid(topic)
-                    .ints(epochs.keySet())
-                    .taggedField(EPOCHS_TAG, epochs(epochs.values())));
+        .forEach((topic, epochs) ->
+            out.uuid(topic).ints(epochs.keySet()).taggedField(EPOCHS_TAG, epochs(epochs.values())));
   }
 
   /**

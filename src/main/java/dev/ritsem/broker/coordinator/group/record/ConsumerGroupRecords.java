@@ -144,12 +144,11 @@ public final class ConsumerGroupRecords {
     }
     int sessionTimeoutMs = in.int32();
     List<ClassicProtocol> protocols =
-        in.array(
-            () -> {
-              ClassicProtocol protocol = new ClassicProtocol(in.string(), Bytes.wrap(in.bytes()));
-              in.endOfStructure();
-              return protocol;
-            });
+        in.array(() -> {
+          ClassicProtocol protocol = new ClassicProtocol(in.string(), Bytes.wrap(in.bytes()));
+          in.endOfStructure();
+          return protocol;
+        });
     in.endOfStructure();
     return new ClassicMemberMetadata(sessionTimeoutMs, protocols);
   }

@@ -109,9 +109,8 @@ public final class ShareGroupRecords {
   private static void write(FieldWriter out, Map<TopicId, TopicPartitions> topics) {
     out.arrayLength(topics.size());
     new TreeMap<>(topics)
-        .forEach(
-            (id, topic) ->
-                out.uuid(id).string(topic.topic()).ints(topic.partitions()).endOfStructure());
+        .forEach((id, topic) ->
+            out.uuid(id).string(topic.topic()).ints(topic.partitions()).endOfStructure());
   }
 
   private static Map<TopicId, TopicPartitions> read(FieldReader in) {

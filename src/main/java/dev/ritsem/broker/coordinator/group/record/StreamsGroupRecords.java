@@ -102,17 +102,16 @@ public final class StreamsGroupRecords {
     long hash = in.int64();
     int[] validated = {StreamsGroupMetadata.NOT_VALIDATED};
     SortedMap<String, String> configs = new TreeMap<>();
-    in.taggedFields(
-        tag -> {
-          if (tag == VALIDATED_TOPOLOGY_TAG) {
-            validated[0] = in.int32();
-          } else if (tag == ASSIGNMENT_CONFIGS_TAG) {
-            List<Map.Entry<String, String>> pairs = in.nullableArray(() -> pair(in));
-            if (pairs != null) {
-              pairs.forEach(pair -> configs.put(pair.getKey(), pair.getValue()));
-            }
-          }
-        });
+    in.taggedFields(tag -> {
+      if (tag == VALIDATED_TOPOLOGY_TAG) {
+        validated[0] = in.int32();
+      } else if (tag == ASSIGNMENT_CONFIGS_TAG) {
+        List<Map.Entry<String, String>> pairs = in.nullableArray(() -> pair(in));
+        if (pairs != null) {
+          pairs.forEach(pair -> configs.put(pair.getKey(), pair.getValue()));
+        }
+      }
+    });
     return new StreamsGroupMetadata(group, epoch, hash, validated[0], configs);
   }
 
@@ -193,20 +192,19 @@ public final class StreamsGroupRecords {
       FieldWriter out, SortedSet<TaskId> tasks, Map<TaskId, Integer> assignedSince) {
     SortedMap<String, List<Integer>> bySubtopology = TaskId.bySubtopology(tasks);
     out.arrayLength(bySubtopology.size());
-    bySubtopology.forEach(
-        (id, partitions) -> {
-          out.string(id).ints(partitions);
-          List<Integer> epochs =
-              partitions.stream()
-                  .map(partition -> assignedSince.get(new TaskId(id, partition)))
-                  .filter(Objects::nonNull)
-                  .toList();
-          if (epochs.size() == partitions.size()) {
-            out.taggedField(ASSIGNMENT_EPOCHS_TAG, new FieldWriter(true).ints(epochs).toBytes());
-          } else {
-            out.endOfStructure();
-          }
-        });
+    bySubtopology.forEach((id, partitions) -> {
+      out.string(id).ints(partitions);
+      List<Integer> epochs =
+          partitions.stream()
+              .map(partition -> assignedSince.get(new TaskId(id, partition)))
+              .filter(Objects::nonNull)
+              .toList();
+      if (epochs.size() == partitions.size()) {
+        out.taggedField(ASSIGNMENT_EPOCHS_TAG, new FieldWriter(true).ints(epochs).toBytes());
+      } else {
+        out.endOfStructure();
+      }
+    });
   }
 
   private static AssignedTasks tasks(FieldReader in, SortedMap<TaskId, Integer> activeSince) {
@@ -296,12 +294,11 @@ public final class StreamsGroupRecords {
 
   /** Reads structures and skips their tagged fields. */
   private static <T> List<T> array(FieldReader in, Supplier<T> fields) {
-    return in.array(
-        () -> {
-          T element = fields.get();
-          in.endOfStructure();
-          return element;
-        });
+    return in.array(() -> {
+      T element = fields.get();
+      in.endOfStructure();
+      return element;
+    });
   }
 
   private static void write(FieldWriter out, SortedMap<String, String> pairs) {

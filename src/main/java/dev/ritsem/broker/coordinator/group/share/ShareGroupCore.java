@@ -101,12 +101,11 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
     if (state().assignmentEpoch() > 0 && !hasMemoryFor(targets, ShareMember::target, output)) {
       return;
     }
-    targets.forEach(
-        (member, target) -> {
-          if (!target.equals(before.get(member))) {
-            output.append(new ShareGroupTargetAssignmentMember(groupId(), member, target));
-          }
-        });
+    targets.forEach((member, target) -> {
+      if (!target.equals(before.get(member))) {
+        output.append(new ShareGroupTargetAssignmentMember(groupId(), member, target));
+      }
+    });
     output.append(new ShareGroupTargetAssignmentMetadata(groupId(), state().epoch(), nowMs));
     watchAssignment(output);
   }

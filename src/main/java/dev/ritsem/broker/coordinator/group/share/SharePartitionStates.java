@@ -172,12 +172,11 @@ final class SharePartitionStates {
     Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
     request
         .partitions()
-        .forEach(
-            (id, topic) -> {
-              attempts.put(id, nowMs);
-              add(initializing, id, topic.topic(), topic.partitions());
-              remove(initializing, id, of(core.state().initialized(), id));
-            });
+        .forEach((id, topic) -> {
+          attempts.put(id, nowMs);
+          add(initializing, id, topic.topic(), topic.partitions());
+          remove(initializing, id, of(core.state().initialized(), id));
+        });
     write(initializing, core.state().initialized(), core.state().deleting(), output);
     output.answer(
         request.reply(), new ShareStateChange(core.state().epoch(), request.partitions()));
@@ -189,13 +188,12 @@ final class SharePartitionStates {
     Map<TopicId, String> deleting = new HashMap<>(core.state().deleting());
     Map<TopicId, TopicPartitions> deleted = new HashMap<>();
     for (Map<TopicId, TopicPartitions> from : List.of(initialized, initializing)) {
-      from.forEach(
-          (id, topic) -> {
-            if (request.topics() == null || request.topics().contains(id)) {
-              add(deleted, id, topic.topic(), topic.partitions());
-              deleting.put(id, topic.topic());
-            }
-          });
+      from.forEach((id, topic) -> {
+        if (request.topics() == null || request.topics().contains(id)) {
+          add(deleted, id, topic.topic(), topic.partitions());
+          deleting.put(id, topic.topic());
+        }
+      });
     }
     // A deletion that was interrupted is repeated: how many partitions had state is not known.
     for (Map.Entry<TopicId, String> topic : core.state().deleting().entrySet()) {

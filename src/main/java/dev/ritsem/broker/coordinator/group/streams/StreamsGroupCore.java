@@ -296,15 +296,14 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
         current.rackTags(),
         current.warmupReplicas(),
         state().members().stream()
-            .map(
-                member ->
-                    new TaskAssignmentInput.Member(
-                        member.id(),
-                        member.processId(),
-                        member.requireMetadata().clientTags(),
-                        member.target(),
-                        positions.isReportedBy(member.id()),
-                        restored(member)))
+            .map(member ->
+                new TaskAssignmentInput.Member(
+                    member.id(),
+                    member.processId(),
+                    member.requireMetadata().clientTags(),
+                    member.target(),
+                    positions.isReportedBy(member.id()),
+                    restored(member)))
             .toList());
   }
 

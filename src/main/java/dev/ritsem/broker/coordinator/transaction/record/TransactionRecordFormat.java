@@ -82,12 +82,11 @@ public final class TransactionRecordFormat implements CoordinatorEventFormat<Tra
           .add(partition.partition());
     }
     out.arrayLength(byTopic.size());
-    byTopic.forEach(
-        (topic, numbers) -> {
-          out.string(topic).arrayLength(numbers.size());
-          numbers.forEach(out::int32);
-          out.endOfStructure();
-        });
+    byTopic.forEach((topic, numbers) -> {
+      out.string(topic).arrayLength(numbers.size());
+      numbers.forEach(out::int32);
+      out.endOfStructure();
+    });
   }
 
   /** The tagged fields whose value is not the default. */

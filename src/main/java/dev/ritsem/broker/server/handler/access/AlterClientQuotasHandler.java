@@ -68,10 +68,8 @@ public final class AlterClientQuotasHandler
     ResponseSender.sendLazilyWhenDone(
         CompletableFuture.supplyAsync(
                 () -> check(alterations), threads.of(context.access().account()))
-            .thenCompose(
-                checked ->
-                    apply(
-                        checked, request.validateOnly(), context.access().asClientOf(controller))),
+            .thenCompose(checked ->
+                apply(checked, request.validateOnly(), context.access().asClientOf(controller))),
         results -> new AlterClientQuotasResponseData().setEntries(results),
         refusal ->
             new AlterClientQuotasResponseData()
@@ -143,11 +141,8 @@ public final class AlterClientQuotasHandler
         .setErrorMessage(message)
         .setEntity(
             entity.entries().entrySet().stream()
-                .map(
-                    part ->
-                        new EntityData()
-                            .setEntityType(part.getKey())
-                            .setEntityName(part.getValue()))
+                .map(part ->
+                    new EntityData().setEntityType(part.getKey()).setEntityName(part.getValue()))
                 .toList());
   }
 
@@ -180,15 +175,14 @@ public final class AlterClientQuotasHandler
     if (names.isEmpty()) {
       throw WireException.invalidRequest("Invalid empty client quota entity");
     }
-    names.forEach(
-        (type, name) -> {
-          if (!ClientQuotaEntity.isValidEntityType(type)) {
-            throw WireException.invalidRequest("Unhandled client quota entity type: " + type);
-          }
-          if (name != null && name.isEmpty()) {
-            throw WireException.invalidRequest("Empty " + type + " not supported");
-          }
-        });
+    names.forEach((type, name) -> {
+      if (!ClientQuotaEntity.isValidEntityType(type)) {
+        throw WireException.invalidRequest("Unhandled client quota entity type: " + type);
+      }
+      if (name != null && name.isEmpty()) {
+        throw WireException.invalidRequest("Empty " + type + " not supported");
+      }
+    });
     String address = names.get(ClientQuotaEntity.IP);
     if (names.containsKey(ClientQuotaEntity.IP) && names.size() > 1) {
       // Kafka's text to the letter.

@@ -116,12 +116,11 @@ public final class AlterUserScramCredentialsHandler
     return new AlterUserScramCredentialsResponseData()
         .setResults(
             results.stream()
-                .map(
-                    result ->
-                        new AlterUserScramCredentialsResult()
-                            .setUser(result.user())
-                            .setErrorCode(result.error().code())
-                            .setErrorMessage(result.message()))
+                .map(result ->
+                    new AlterUserScramCredentialsResult()
+                        .setUser(result.user())
+                        .setErrorCode(result.error().code())
+                        .setErrorMessage(result.message()))
                 .toList());
   }
 }

@@ -140,9 +140,8 @@ public final class CreateDelegationTokenHandler
 
   private static List<String> renewers(CreateDelegationTokenRequestData request) {
     return request.renewers().stream()
-        .map(
-            renewer ->
-                new KafkaPrincipal(renewer.principalType(), renewer.principalName()).toString())
+        .map(renewer ->
+            new KafkaPrincipal(renewer.principalType(), renewer.principalName()).toString())
         .toList();
   }
 }

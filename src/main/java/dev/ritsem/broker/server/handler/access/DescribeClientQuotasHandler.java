@@ -116,9 +116,8 @@ public final class DescribeClientQuotasHandler
   private static EntryData entry(ClientQuota quota) {
     EntryData entry = new EntryData();
     QuotaEntities.names(quota.entity())
-        .forEach(
-            (type, name) ->
-                entry.entity().add(new EntityData().setEntityType(type).setEntityName(name)));
+        .forEach((type, name) ->
+            entry.entity().add(new EntityData().setEntityType(type).setEntityName(name)));
     quota
         .values()
         .forEach((key, value) -> entry.values().add(new ValueData().setKey(key).setValue(value)));

@@ -57,9 +57,8 @@ public final class DescribeDelegationTokenHandler
         request.owners() == null
             ? null
             : request.owners().stream()
-                .map(
-                    owner ->
-                        new KafkaPrincipal(owner.principalType(), owner.principalName()).toString())
+                .map(owner ->
+                    new KafkaPrincipal(owner.principalType(), owner.principalName()).toString())
                 .collect(Collectors.toCollection(HashSet::new));
     TokenPasswords known = passwords;
     List<StoredToken> tokens =
@@ -69,12 +68,11 @@ public final class DescribeDelegationTokenHandler
             .filter(token -> TokenAccess.mayDescribe(context, token))
             .toList();
     reply.hold(tokens.stream().mapToLong(DescribeDelegationTokenHandler::describedBytes).sum());
-    reply.sendLazily(
-        () ->
-            response.setTokens(
-                tokens.stream()
-                    .map(token -> described(token, known.of(token.id()), context.version()))
-                    .toList()));
+    reply.sendLazily(() ->
+        response.setTokens(
+            tokens.stream()
+                .map(token -> described(token, known.of(token.id()), context.version()))
+                .toList()));
   }
 
   private static long describedBytes(StoredToken token) {
@@ -105,11 +103,10 @@ public final class DescribeDelegationTokenHandler
         .setRenewers(
             token.renewers().stream()
                 .map(SecurityUtils::parseKafkaPrincipal)
-                .map(
-                    renewer ->
-                        new DescribedDelegationTokenRenewer()
-                            .setPrincipalType(renewer.getPrincipalType())
-                            .setPrincipalName(renewer.getName()))
+                .map(renewer ->
+                    new DescribedDelegationTokenRenewer()
+                        .setPrincipalType(renewer.getPrincipalType())
+                        .setPrincipalName(renewer.getName()))
                 .toList());
   }
 }

@@ -63,12 +63,11 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
           SaslExchange.Checked checked = check.run();
           connection
               .eventLoop()
-              .execute(
-                  () -> {
-                    connection.forgetOnClose(giveUp);
-                    RequestTask.guard(
-                        reply, () -> answer(exchange.complete(checked), connection, reply));
-                  });
+              .execute(() -> {
+                connection.forgetOnClose(giveUp);
+                RequestTask.guard(
+                    reply, () -> answer(exchange.complete(checked), connection, reply));
+              });
         });
   }
 

@@ -82,16 +82,15 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
   private static void addBroker(
       DescribeClusterResponseData response, BrokerRegistration broker, RequestContext context) {
     ClientAddress.of(broker, context.connection())
-        .ifPresent(
-            address ->
-                response
-                    .brokers()
-                    .add(
-                        new DescribeClusterBroker()
-                            .setBrokerId(broker.id().value())
-                            .setHost(address.host())
-                            .setPort(address.port())
-                            .setRack(broker.rack())
-                            .setIsFenced(broker.fenced())));
+        .ifPresent(address ->
+            response
+                .brokers()
+                .add(
+                    new DescribeClusterBroker()
+                        .setBrokerId(broker.id().value())
+                        .setHost(address.host())
+                        .setPort(address.port())
+                        .setRack(broker.rack())
+                        .setIsFenced(broker.fenced())));
   }
 }

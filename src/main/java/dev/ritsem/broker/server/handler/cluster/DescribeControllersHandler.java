@@ -53,15 +53,14 @@ public final class DescribeControllersHandler
                     context.access(), request.includeClusterAuthorizedOperations()));
     voters
         .get()
-        .forEach(
-            (id, at) ->
-                response
-                    .brokers()
-                    .add(
-                        new DescribeClusterBroker()
-                            .setBrokerId(id.value())
-                            .setHost(at.host())
-                            .setPort(at.port())));
+        .forEach((id, at) ->
+            response
+                .brokers()
+                .add(
+                    new DescribeClusterBroker()
+                        .setBrokerId(id.value())
+                        .setHost(at.host())
+                        .setPort(at.port())));
     return response;
   }
 }

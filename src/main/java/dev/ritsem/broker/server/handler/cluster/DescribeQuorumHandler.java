@@ -83,19 +83,17 @@ public final class DescribeQuorumHandler implements RequestHandler<DescribeQuoru
     return new DescribeQuorumResponseData()
         .setTopics(
             request.topics().stream()
-                .map(
-                    topic ->
-                        new TopicData()
-                            .setTopicName(topic.topicName())
-                            .setPartitions(
-                                topic.partitions().stream()
-                                    .map(
-                                        partition ->
-                                            new PartitionData()
-                                                .setPartitionIndex(partition.partitionIndex())
-                                                .setErrorCode(error.code())
-                                                .setErrorMessage(UNKNOWN_PARTITION))
-                                    .toList()))
+                .map(topic ->
+                    new TopicData()
+                        .setTopicName(topic.topicName())
+                        .setPartitions(
+                            topic.partitions().stream()
+                                .map(partition ->
+                                    new PartitionData()
+                                        .setPartitionIndex(partition.partitionIndex())
+                                        .setErrorCode(error.code())
+                                        .setErrorMessage(UNKNOWN_PARTITION))
+                                .toList()))
                 .toList());
   }
 

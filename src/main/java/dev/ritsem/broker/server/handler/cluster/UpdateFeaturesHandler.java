@@ -39,12 +39,11 @@ public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeature
     context.access().requireOnCluster(AclOperation.ALTER);
     List<FeatureUpdate> updates =
         request.featureUpdates().stream()
-            .map(
-                update ->
-                    new FeatureUpdate(
-                        update.feature(),
-                        update.maxVersionLevel(),
-                        direction(update, context.version())))
+            .map(update ->
+                new FeatureUpdate(
+                    update.feature(),
+                    update.maxVersionLevel(),
+                    direction(update, context.version())))
             .toList();
     ResponseSender.sendLazilyWhenDone(
         context

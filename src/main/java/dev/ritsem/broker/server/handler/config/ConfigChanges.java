@@ -131,10 +131,9 @@ final class ConfigChanges {
               controller.ask(
                   new AlterGroupConfigs(
                       changes.stream()
-                          .map(
-                              one ->
-                                  new GroupConfigAlteration(
-                                      one.name(), one.operations(), one.replaceAll()))
+                          .map(one ->
+                              new GroupConfigAlteration(
+                                  one.name(), one.operations(), one.replaceAll()))
                           .toList(),
                       validateOnly)),
               (change, result) -> new Outcome(change, result.error(), result.message()));
@@ -145,10 +144,8 @@ final class ConfigChanges {
               controller.ask(
                   new AlterTopicConfigs(
                       changes.stream()
-                          .map(
-                              one ->
-                                  new ConfigAlteration(
-                                      one.name(), one.operations(), one.replaceAll()))
+                          .map(one ->
+                              new ConfigAlteration(one.name(), one.operations(), one.replaceAll()))
                           .toList(),
                       validateOnly)),
               (change, result) -> new Outcome(change, result.error(), result.message()));
@@ -160,11 +157,10 @@ final class ConfigChanges {
       List<Change> changes,
       CompletionStage<List<R>> results,
       BiFunction<Change, R, Outcome> outcome) {
-    return results.thenApply(
-        all ->
-            IntStream.range(0, changes.size())
-                .mapToObj(place -> outcome.apply(changes.get(place), all.get(place)))
-                .toList());
+    return results.thenApply(all ->
+        IntStream.range(0, changes.size())
+            .mapToObj(place -> outcome.apply(changes.get(place), all.get(place)))
+            .toList());
   }
 
   /** Applies the changes one after the other, because a request rarely has many. */
@@ -173,20 +169,15 @@ final class ConfigChanges {
     CompletionStage<List<Outcome>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (Change change : changes) {
       all =
-          all.thenCompose(
-              outcomes ->
-                  controller
-                      .ask(
-                          new AlterClientMetrics(
-                              change.name(),
-                              change.operations(),
-                              change.replaceAll(),
-                              validateOnly))
-                      .handle(
-                          (configs, failure) -> {
-                            outcomes.add(outcome(change, failure));
-                            return outcomes;
-                          }));
+          all.thenCompose(outcomes ->
+              controller
+                  .ask(
+                      new AlterClientMetrics(
+                          change.name(), change.operations(), change.replaceAll(), validateOnly))
+                  .handle((configs, failure) -> {
+                    outcomes.add(outcome(change, failure));
+                    return outcomes;
+                  }));
     }
     return all;
   }

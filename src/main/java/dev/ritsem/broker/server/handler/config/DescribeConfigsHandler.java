@@ -282,12 +282,11 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
     if (request.includeSynonyms()) {
       entry.setSynonyms(
           config.synonyms().stream()
-              .map(
-                  synonym ->
-                      new DescribeConfigsSynonym()
-                          .setName(synonym.name())
-                          .setValue(synonym.value())
-                          .setSource(synonym.source().id()))
+              .map(synonym ->
+                  new DescribeConfigsSynonym()
+                      .setName(synonym.name())
+                      .setValue(synonym.value())
+                      .setSource(synonym.source().id()))
               .toList());
     }
     return entry;

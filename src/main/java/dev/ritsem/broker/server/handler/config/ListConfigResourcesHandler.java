@@ -53,12 +53,11 @@ public final class ListConfigResourcesHandler
     List<ListConfigResourcesResponseData.ConfigResource> resources = new ArrayList<>();
     for (ConfigResource.Type type : wanted) {
       names(type, image)
-          .forEach(
-              name ->
-                  resources.add(
-                      new ListConfigResourcesResponseData.ConfigResource()
-                          .setResourceName(name)
-                          .setResourceType(type.id())));
+          .forEach(name ->
+              resources.add(
+                  new ListConfigResourcesResponseData.ConfigResource()
+                      .setResourceName(name)
+                      .setResourceType(type.id())));
     }
     reply.send(new ListConfigResourcesResponseData().setConfigResources(resources));
   }

@@ -128,10 +128,8 @@ public final class AlterShareGroupOffsetsHandler
     ResponseSender.sendLazilyWhenDone(
         states.initialize(groupId, change, reply.account(), key -> offsets.getOrDefault(key, 0L)),
         errors -> {
-          answers.forEach(
-              (key, part) ->
-                  part.setErrorCode(
-                      errors.getOrDefault(key, ErrorCode.UNKNOWN_SERVER_ERROR).code()));
+          answers.forEach((key, part) ->
+              part.setErrorCode(errors.getOrDefault(key, ErrorCode.UNKNOWN_SERVER_ERROR).code()));
           return response;
         },
         AlterShareGroupOffsetsHandler::refused,

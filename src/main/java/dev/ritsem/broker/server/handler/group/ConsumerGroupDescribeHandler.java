@@ -114,17 +114,16 @@ public final class ConsumerGroupDescribeHandler
   private static Assignment assignment(
       Map<TopicId, SortedSet<Integer>> assignment, ClusterImage image) {
     List<TopicPartitions> topics = new ArrayList<>(assignment.size());
-    assignment.forEach(
-        (id, partitions) -> {
-          TopicImage topic = TopicsImage.of(image).find(id);
-          if (topic != null) {
-            topics.add(
-                new TopicPartitions()
-                    .setTopicId(WireIds.uuid(id))
-                    .setTopicName(topic.name())
-                    .setPartitions(new ArrayList<>(partitions)));
-          }
-        });
+    assignment.forEach((id, partitions) -> {
+      TopicImage topic = TopicsImage.of(image).find(id);
+      if (topic != null) {
+        topics.add(
+            new TopicPartitions()
+                .setTopicId(WireIds.uuid(id))
+                .setTopicName(topic.name())
+                .setPartitions(new ArrayList<>(partitions)));
+      }
+    });
     return new Assignment().setTopicPartitions(topics);
   }
 

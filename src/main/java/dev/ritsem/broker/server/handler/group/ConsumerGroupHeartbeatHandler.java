@@ -159,12 +159,11 @@ public final class ConsumerGroupHeartbeatHandler
 
   private static Assignment assignment(Map<TopicId, SortedSet<Integer>> assignment) {
     List<TopicPartitions> topics = new ArrayList<>(assignment.size());
-    assignment.forEach(
-        (id, partitions) ->
-            topics.add(
-                new TopicPartitions()
-                    .setTopicId(WireIds.uuid(id))
-                    .setPartitions(new ArrayList<>(partitions))));
+    assignment.forEach((id, partitions) ->
+        topics.add(
+            new TopicPartitions()
+                .setTopicId(WireIds.uuid(id))
+                .setPartitions(new ArrayList<>(partitions))));
     return new Assignment().setTopicPartitions(topics);
   }
 

@@ -57,8 +57,7 @@ public final class CoordinatorConfirmation {
             followers);
     return witnesses
         .apply(claim)
-        .handle(
-            (confirmed, failure) ->
-                failure == null ? ErrorCode.NONE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+        .handle((confirmed, failure) ->
+            failure == null ? ErrorCode.NONE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   }
 }

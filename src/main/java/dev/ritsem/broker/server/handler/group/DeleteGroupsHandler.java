@@ -62,14 +62,13 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
         .closeOnFailure(
             before
                 .apply(part.id(), result.account())
-                .thenAccept(
-                    error -> {
-                      if (error == ErrorCode.NONE) {
-                        new BatchedGroupDeletion(part.id(), groups::tell, result).next();
-                      } else {
-                        result.refuse(error, null);
-                      }
-                    }));
+                .thenAccept(error -> {
+                  if (error == ErrorCode.NONE) {
+                    new BatchedGroupDeletion(part.id(), groups::tell, result).next();
+                  } else {
+                    result.refuse(error, null);
+                  }
+                }));
   }
 
   private static DeleteGroupsResponseData response(List<DeletableGroupResult> deleted) {

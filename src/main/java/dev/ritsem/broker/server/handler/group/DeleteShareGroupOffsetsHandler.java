@@ -63,12 +63,11 @@ public final class DeleteShareGroupOffsetsHandler
         states.delete(request.groupId(), deleted.keySet(), reply.account()),
         errors -> {
           // A topic without state is as unknown to the group as one that does not exist.
-          deleted.forEach(
-              (id, answer) ->
-                  answer
-                      .setTopicId(errors.containsKey(id) ? WireIds.uuid(id) : Uuid.ZERO_UUID)
-                      .setErrorCode(
-                          errors.getOrDefault(id, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION).code()));
+          deleted.forEach((id, answer) ->
+              answer
+                  .setTopicId(errors.containsKey(id) ? WireIds.uuid(id) : Uuid.ZERO_UUID)
+                  .setErrorCode(
+                      errors.getOrDefault(id, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION).code()));
           return response;
         },
         refusal ->

@@ -49,10 +49,8 @@ public final class DescribeGroupsHandler implements RequestHandler<DescribeGroup
                 groups.tell(
                     new DescribeClassicGroup(
                         part.id(),
-                        part.with(
-                            group ->
-                                answer(
-                                    group, operations.applyAsInt(part.id()), context.version())))));
+                        part.with(group ->
+                            answer(group, operations.applyAsInt(part.id()), context.version())))));
   }
 
   private static DescribedGroup answer(

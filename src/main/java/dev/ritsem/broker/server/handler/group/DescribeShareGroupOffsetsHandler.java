@@ -152,12 +152,11 @@ public final class DescribeShareGroupOffsetsHandler
     List<Lookup> open = new ArrayList<>();
     List<DescribeShareGroupOffsetsRequestTopic> wanted = group.topics();
     if (wanted == null) {
-      known.forEach(
-          (id, topic) -> {
-            if (permissions.allow(topic.topic())) {
-              topics.add(topic(group.groupId(), topic.topic(), id, topic.partitions(), open));
-            }
-          });
+      known.forEach((id, topic) -> {
+        if (permissions.allow(topic.topic())) {
+          topics.add(topic(group.groupId(), topic.topic(), id, topic.partitions(), open));
+        }
+      });
     } else {
       for (DescribeShareGroupOffsetsRequestTopic topic : wanted) {
         TopicImage image = partitions.topic(topic.topicName());
@@ -175,11 +174,10 @@ public final class DescribeShareGroupOffsetsHandler
     call.hold(group.groupId(), open.size());
     return Portions.all(
             Portions.of(open, LOOKUPS_IN_A_PORTION), portion -> lookUpInTurn(portion, call))
-        .thenApply(
-            done ->
-                new DescribeShareGroupOffsetsResponseGroup()
-                    .setGroupId(group.groupId())
-                    .setTopics(topics));
+        .thenApply(done ->
+            new DescribeShareGroupOffsetsResponseGroup()
+                .setGroupId(group.groupId())
+                .setTopics(topics));
   }
 
   /**
@@ -259,14 +257,13 @@ public final class DescribeShareGroupOffsetsHandler
         .setTopicName(topic.topicName())
         .setPartitions(
             topic.partitions().stream()
-                .map(
-                    number ->
-                        refused(
-                            new DescribeShareGroupOffsetsResponsePartition()
-                                .setPartitionIndex(number)
-                                .setStartOffset(UNKNOWN)
-                                .setLag(UNKNOWN),
-                            refusal))
+                .map(number ->
+                    refused(
+                        new DescribeShareGroupOffsetsResponsePartition()
+                            .setPartitionIndex(number)
+                            .setStartOffset(UNKNOWN)
+                            .setLag(UNKNOWN),
+                        refusal))
                 .toList());
   }
 

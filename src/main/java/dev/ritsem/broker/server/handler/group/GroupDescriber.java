@@ -70,15 +70,14 @@ record GroupDescriber<D, T extends Message>(
               groups.tell(
                   request.apply(
                       part.id(),
-                      part.with(
-                          description -> {
-                            T group = answer.apply(description, operations);
-                            TopicPermissions permissions =
-                                new TopicPermissions(access, AclOperation.DESCRIBE);
-                            return topics.apply(group).allMatch(permissions::allow)
-                                ? group
-                                : refused.apply(part.id(), TOPIC_REFUSED);
-                          })));
+                      part.with(description -> {
+                        T group = answer.apply(description, operations);
+                        TopicPermissions permissions =
+                            new TopicPermissions(access, AclOperation.DESCRIBE);
+                        return topics.apply(group).allMatch(permissions::allow)
+                            ? group
+                            : refused.apply(part.id(), TOPIC_REFUSED);
+                      })));
             });
   }
 }

@@ -103,11 +103,10 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
             topics == null
                 ? null
                 : topics.stream()
-                    .map(
-                        topic ->
-                            new OffsetFetchRequestTopics()
-                                .setName(topic.name())
-                                .setPartitionIndexes(topic.partitionIndexes()))
+                    .map(topic ->
+                        new OffsetFetchRequestTopics()
+                            .setName(topic.name())
+                            .setPartitionIndexes(topic.partitionIndexes()))
                     .toList());
   }
 
@@ -170,14 +169,13 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
           .closeOnFailure(
               confirmed
                   .computeIfAbsent(groups.partitionFor(group.groupId()), confirmation::confirm)
-                  .thenAccept(
-                      error -> {
-                        if (error == ErrorCode.NONE) {
-                          groups.tell(fetch);
-                        } else {
-                          fetch.refuse(error, null);
-                        }
-                      }));
+                  .thenAccept(error -> {
+                    if (error == ErrorCode.NONE) {
+                      groups.tell(fetch);
+                    } else {
+                      fetch.refuse(error, null);
+                    }
+                  }));
     }
 
     private @Nullable List<FetchOffsets.Topic> topics(ClusterImage image) {
@@ -247,13 +245,12 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
         .setTopicId(topic.topicId())
         .setPartitions(
             topic.partitionIndexes().stream()
-                .map(
-                    index ->
-                        new OffsetFetchResponsePartitions()
-                            .setPartitionIndex(index)
-                            .setCommittedOffset(PartitionOffset.NO_OFFSET)
-                            .setMetadata("")
-                            .setErrorCode(error.code()))
+                .map(index ->
+                    new OffsetFetchResponsePartitions()
+                        .setPartitionIndex(index)
+                        .setCommittedOffset(PartitionOffset.NO_OFFSET)
+                        .setMetadata("")
+                        .setErrorCode(error.code()))
                 .toList());
   }
 
@@ -283,14 +280,13 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
         .setName(topic.name())
         .setPartitions(
             topic.partitions().stream()
-                .map(
-                    partition ->
-                        new OffsetFetchResponsePartition()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setCommittedOffset(partition.committedOffset())
-                            .setCommittedLeaderEpoch(partition.committedLeaderEpoch())
-                            .setMetadata(partition.metadata())
-                            .setErrorCode(partition.errorCode()))
+                .map(partition ->
+                    new OffsetFetchResponsePartition()
+                        .setPartitionIndex(partition.partitionIndex())
+                        .setCommittedOffset(partition.committedOffset())
+                        .setCommittedLeaderEpoch(partition.committedLeaderEpoch())
+                        .setMetadata(partition.metadata())
+                        .setErrorCode(partition.errorCode()))
                 .toList());
   }
 }

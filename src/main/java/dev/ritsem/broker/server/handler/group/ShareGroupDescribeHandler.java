@@ -75,17 +75,16 @@ public final class ShareGroupDescribeHandler
     List<TopicPartitions> topics = new ArrayList<>();
     member
         .assigned()
-        .forEach(
-            (id, partitions) -> {
-              TopicImage topic = TopicsImage.of(images.current()).find(id);
-              if (topic != null) {
-                topics.add(
-                    new TopicPartitions()
-                        .setTopicId(WireIds.uuid(id))
-                        .setTopicName(topic.name())
-                        .setPartitions(new ArrayList<>(partitions)));
-              }
-            });
+        .forEach((id, partitions) -> {
+          TopicImage topic = TopicsImage.of(images.current()).find(id);
+          if (topic != null) {
+            topics.add(
+                new TopicPartitions()
+                    .setTopicId(WireIds.uuid(id))
+                    .setTopicName(topic.name())
+                    .setPartitions(new ArrayList<>(partitions)));
+          }
+        });
     ShareGroupMemberMetadata metadata = member.requireMetadata();
     return new Member()
         .setMemberId(member.id())

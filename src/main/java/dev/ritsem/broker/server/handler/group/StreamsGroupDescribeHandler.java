@@ -87,11 +87,10 @@ public final class StreamsGroupDescribeHandler
     return topology == null
         ? Stream.of()
         : topology.subtopologies().stream()
-            .flatMap(
-                subtopology ->
-                    Stream.concat(
-                        subtopology.sourceTopics().stream(),
-                        subtopology.repartitionSourceTopics().stream().map(TopicInfo::name)));
+            .flatMap(subtopology ->
+                Stream.concat(
+                    subtopology.sourceTopics().stream(),
+                    subtopology.repartitionSourceTopics().stream().map(TopicInfo::name)));
   }
 
   private static DescribedGroup answer(
@@ -110,9 +109,8 @@ public final class StreamsGroupDescribeHandler
         .setTopology(topology(state.topology(), group.resolved()))
         .setMembers(
             state.members().stream()
-                .map(
-                    member ->
-                        member(member, group.positions().getOrDefault(member.id(), Positions.NONE)))
+                .map(member ->
+                    member(member, group.positions().getOrDefault(member.id(), Positions.NONE)))
                 .toList())
         .setAssignorName(version >= FIRST_VERSION_WITH_ASSIGNOR ? described.assignor() : null)
         .setTopologyDescriptionStatus(
@@ -129,28 +127,26 @@ public final class StreamsGroupDescribeHandler
             .setEpoch(topology.epoch())
             .setSubtopologies(
                 topology.subtopologies().stream()
-                    .map(
-                        subtopology ->
-                            new Subtopology()
-                                .setSubtopologyId(subtopology.id())
-                                .setSourceTopics(subtopology.sourceTopics())
-                                .setRepartitionSinkTopics(subtopology.repartitionSinkTopics())
-                                .setStateChangelogTopics(
-                                    topics(subtopology.changelogTopics(), resolved))
-                                .setRepartitionSourceTopics(
-                                    topics(subtopology.repartitionSourceTopics(), resolved)))
+                    .map(subtopology ->
+                        new Subtopology()
+                            .setSubtopologyId(subtopology.id())
+                            .setSourceTopics(subtopology.sourceTopics())
+                            .setRepartitionSinkTopics(subtopology.repartitionSinkTopics())
+                            .setStateChangelogTopics(
+                                topics(subtopology.changelogTopics(), resolved))
+                            .setRepartitionSourceTopics(
+                                topics(subtopology.repartitionSourceTopics(), resolved)))
                     .toList());
   }
 
   private static List<TopicInfo> topics(List<InternalTopic> topics, ResolvedTopology resolved) {
     return topics.stream()
-        .map(
-            topic ->
-                new TopicInfo()
-                    .setName(topic.name())
-                    .setPartitions(resolved.partitionsOf(topic))
-                    .setReplicationFactor(topic.replicationFactor())
-                    .setTopicConfigs(pairs(topic.configs())))
+        .map(topic ->
+            new TopicInfo()
+                .setName(topic.name())
+                .setPartitions(resolved.partitionsOf(topic))
+                .setReplicationFactor(topic.replicationFactor())
+                .setTopicConfigs(pairs(topic.configs())))
         .toList();
   }
 
@@ -188,13 +184,12 @@ public final class StreamsGroupDescribeHandler
   private static List<TaskOffset> offsets(Map<TaskId, Long> offsets) {
     List<TaskOffset> all = new ArrayList<>();
     new TreeMap<>(offsets)
-        .forEach(
-            (task, offset) ->
-                all.add(
-                    new TaskOffset()
-                        .setSubtopologyId(task.subtopologyId())
-                        .setPartition(task.partition())
-                        .setOffset(offset)));
+        .forEach((task, offset) ->
+            all.add(
+                new TaskOffset()
+                    .setSubtopologyId(task.subtopologyId())
+                    .setPartition(task.partition())
+                    .setOffset(offset)));
     return all;
   }
 
@@ -208,9 +203,8 @@ public final class StreamsGroupDescribeHandler
   private static List<TaskIds> taskIds(SortedSet<TaskId> tasks) {
     List<TaskIds> ids = new ArrayList<>();
     TaskId.bySubtopology(tasks)
-        .forEach(
-            (id, partitions) ->
-                ids.add(new TaskIds().setSubtopologyId(id).setPartitions(partitions)));
+        .forEach((id, partitions) ->
+            ids.add(new TaskIds().setSubtopologyId(id).setPartitions(partitions)));
     return ids;
   }
 

@@ -205,25 +205,23 @@ public final class StreamsGroupHeartbeatHandler
         subtopology.repartitionSinkTopics(),
         internalTopics(subtopology.repartitionSourceTopics()),
         subtopology.copartitionGroups().stream()
-            .map(
-                group ->
-                    new CopartitionGroup(
-                        group.sourceTopics(),
-                        group.sourceTopicRegex(),
-                        group.repartitionSourceTopics()))
+            .map(group ->
+                new CopartitionGroup(
+                    group.sourceTopics(),
+                    group.sourceTopicRegex(),
+                    group.repartitionSourceTopics()))
             .toList());
   }
 
   private static List<InternalTopic> internalTopics(
       List<StreamsGroupHeartbeatRequestData.TopicInfo> topics) {
     return topics.stream()
-        .map(
-            topic ->
-                new InternalTopic(
-                    topic.name(),
-                    topic.partitions(),
-                    topic.replicationFactor(),
-                    pairs(topic.topicConfigs())))
+        .map(topic ->
+            new InternalTopic(
+                topic.name(),
+                topic.partitions(),
+                topic.replicationFactor(),
+                pairs(topic.topicConfigs())))
         .toList();
   }
 
@@ -338,9 +336,8 @@ public final class StreamsGroupHeartbeatHandler
   private static List<TaskIds> taskIds(SortedSet<TaskId> tasks) {
     List<TaskIds> ids = new ArrayList<>();
     TaskId.bySubtopology(tasks)
-        .forEach(
-            (id, partitions) ->
-                ids.add(new TaskIds().setSubtopologyId(id).setPartitions(partitions)));
+        .forEach((id, partitions) ->
+            ids.add(new TaskIds().setSubtopologyId(id).setPartitions(partitions)));
     return ids;
   }
 
@@ -354,9 +351,8 @@ public final class StreamsGroupHeartbeatHandler
 
   private static List<TopicPartition> partitions(SortedMap<String, SortedSet<Integer>> partitions) {
     List<TopicPartition> topics = new ArrayList<>();
-    partitions.forEach(
-        (topic, numbers) ->
-            topics.add(new TopicPartition().setTopic(topic).setPartitions(List.copyOf(numbers))));
+    partitions.forEach((topic, numbers) ->
+        topics.add(new TopicPartition().setTopic(topic).setPartitions(List.copyOf(numbers))));
     return topics;
   }
 

@@ -113,14 +113,13 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
       return;
     }
     boolean ask =
-        guard.await(
-            verdict -> {
-              if (verdict == ErrorCode.NONE) {
-                commit(commit, guard, reply);
-              } else {
-                reply.send(commit.refused(groupClientError(verdict, commit.version)));
-              }
-            });
+        guard.await(verdict -> {
+          if (verdict == ErrorCode.NONE) {
+            commit(commit, guard, reply);
+          } else {
+            reply.send(commit.refused(groupClientError(verdict, commit.version)));
+          }
+        });
     if (ask) {
       verification.ask(
           reply.account(),

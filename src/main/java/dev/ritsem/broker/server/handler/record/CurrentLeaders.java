@@ -37,21 +37,19 @@ record CurrentLeaders(PartitionLookup partitions, Connection client) {
     partition.currentLeader().setLeaderEpoch(registration.leaderEpoch());
     partitions
         .leader(registration)
-        .ifPresent(
-            leader -> {
-              partition.currentLeader().setLeaderId(leader.id().value());
-              ClientAddress.of(leader, client)
-                  .filter(address -> response.nodeEndpoints().find(leader.id().value()) == null)
-                  .ifPresent(
-                      address ->
-                          response
-                              .nodeEndpoints()
-                              .add(
-                                  new NodeEndpoint()
-                                      .setNodeId(leader.id().value())
-                                      .setHost(address.host())
-                                      .setPort(address.port())
-                                      .setRack(leader.rack())));
-            });
+        .ifPresent(leader -> {
+          partition.currentLeader().setLeaderId(leader.id().value());
+          ClientAddress.of(leader, client)
+              .filter(address -> response.nodeEndpoints().find(leader.id().value()) == null)
+              .ifPresent(address ->
+                  response
+                      .nodeEndpoints()
+                      .add(
+                          new NodeEndpoint()
+                              .setNodeId(leader.id().value())
+                              .setHost(address.host())
+                              .setPort(address.port())
+                              .setRack(leader.rack())));
+        });
   }
 }

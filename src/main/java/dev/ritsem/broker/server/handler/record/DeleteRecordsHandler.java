@@ -67,11 +67,8 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
                         context.access()),
                     failed(ErrorCode.REQUEST_TIMED_OUT))
                 .exceptionally(failure -> failed(Refusal.of(failure).error()))
-                .thenAccept(
-                    end ->
-                        result
-                            .setErrorCode(end.error().code())
-                            .setLowWatermark(end.lowWatermark())));
+                .thenAccept(end ->
+                    result.setErrorCode(end.error().code()).setLowWatermark(end.lowWatermark())));
       }
     }
     ResponseSender.sendWhenDone(
@@ -95,19 +92,18 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
 
   private static DeleteRecordsResponseData withoutResults(Map<String, Map<Integer, Long>> offsets) {
     List<DeleteRecordsTopicResult> topics = new ArrayList<>();
-    offsets.forEach(
-        (topic, ofTopic) -> {
-          List<DeleteRecordsPartitionResult> results =
-              ofTopic.keySet().stream()
-                  .map(index -> new DeleteRecordsPartitionResult().setPartitionIndex(index))
-                  .toList();
-          topics.add(
-              new DeleteRecordsTopicResult()
-                  .setName(topic)
-                  .setPartitions(
-                      KeyedResults.of(
-                          results, offsets.size(), DeleteRecordsPartitionResultCollection::new)));
-        });
+    offsets.forEach((topic, ofTopic) -> {
+      List<DeleteRecordsPartitionResult> results =
+          ofTopic.keySet().stream()
+              .map(index -> new DeleteRecordsPartitionResult().setPartitionIndex(index))
+              .toList();
+      topics.add(
+          new DeleteRecordsTopicResult()
+              .setName(topic)
+              .setPartitions(
+                  KeyedResults.of(
+                      results, offsets.size(), DeleteRecordsPartitionResultCollection::new)));
+    });
     return new DeleteRecordsResponseData()
         .setTopics(KeyedResults.of(topics, DeleteRecordsTopicResultCollection::new));
   }

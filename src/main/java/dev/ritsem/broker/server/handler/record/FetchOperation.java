@@ -443,14 +443,13 @@ final class FetchOperation implements Runnable {
     }
     preferred
         .of(registration, partition, wanted.fetchOffset())
-        .ifPresent(
-            better -> {
-              WireRecords.release(part.records());
-              answerAtOnce = true;
-              part.setRecords(NO_RECORDS)
-                  .setAbortedTransactions(readCommitted ? List.of() : null)
-                  .setPreferredReadReplica(better.value());
-            });
+        .ifPresent(better -> {
+          WireRecords.release(part.records());
+          answerAtOnce = true;
+          part.setRecords(NO_RECORDS)
+              .setAbortedTransactions(readCommitted ? List.of() : null)
+              .setPreferredReadReplica(better.value());
+        });
   }
 
   private List<FetchResponseData.AbortedTransaction> aborted(
@@ -521,16 +520,14 @@ final class FetchOperation implements Runnable {
   private void addEndpoint(FetchResponseData response, int leaderId) {
     partitions
         .broker(leaderId)
-        .flatMap(
-            broker ->
-                ClientAddress.of(broker, context.connection())
-                    .map(
-                        address ->
-                            new NodeEndpoint()
-                                .setNodeId(leaderId)
-                                .setHost(address.host())
-                                .setPort(address.port())
-                                .setRack(broker.rack())))
+        .flatMap(broker ->
+            ClientAddress.of(broker, context.connection())
+                .map(address ->
+                    new NodeEndpoint()
+                        .setNodeId(leaderId)
+                        .setHost(address.host())
+                        .setPort(address.port())
+                        .setRack(broker.rack())))
         .ifPresent(endpoint -> response.nodeEndpoints().add(endpoint));
   }
 

@@ -248,12 +248,11 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     }
     return found
         .thenAccept(record -> fill(result, record, version))
-        .exceptionally(
-            failure -> {
-              result.setErrorCode(
-                  errorOf(topic, wanted.partitionIndex(), CompletionCause.of(failure)).code());
-              return null;
-            })
+        .exceptionally(failure -> {
+          result.setErrorCode(
+              errorOf(topic, wanted.partitionIndex(), CompletionCause.of(failure)).code());
+          return null;
+        })
         .toCompletableFuture();
   }
 
@@ -308,17 +307,16 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                 .thenApply(found -> found.filter(record -> record.offset() < end))
             : CompletableFuture.completedFuture(
                 named(view, wanted.timestamp(), end, partition.config().isTiered())))
-        .thenApply(
-            found -> {
-              if (mayBeBehind(catchesUp, wanted.timestamp(), found)) {
-                throw new WireException(
-                    version < FIRST_VERSION_WITH_UNAVAILABLE_OFFSET
-                        ? ErrorCode.LEADER_NOT_AVAILABLE
-                        : ErrorCode.OFFSET_NOT_AVAILABLE,
-                    "the new leader's high watermark has not caught up yet");
-              }
-              return found;
-            });
+        .thenApply(found -> {
+          if (mayBeBehind(catchesUp, wanted.timestamp(), found)) {
+            throw new WireException(
+                version < FIRST_VERSION_WITH_UNAVAILABLE_OFFSET
+                    ? ErrorCode.LEADER_NOT_AVAILABLE
+                    : ErrorCode.OFFSET_NOT_AVAILABLE,
+                "the new leader's high watermark has not caught up yet");
+          }
+          return found;
+        });
   }
 
   /**

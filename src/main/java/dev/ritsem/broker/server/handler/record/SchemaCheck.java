@@ -182,14 +182,13 @@ final class SchemaCheck {
     throw new Waiting(
         schemas
             .read(batches, ofKeys, ofValues, client, payer)
-            .handle(
-                (errors, failure) -> {
-                  if (errors != null && !errors.isEmpty()) {
-                    hold.accept(HeapSize.of(errors));
-                  }
-                  result = resultOf(batches, errors, failure);
-                  return null;
-                }));
+            .handle((errors, failure) -> {
+              if (errors != null && !errors.isEmpty()) {
+                hold.accept(HeapSize.of(errors));
+              }
+              result = resultOf(batches, errors, failure);
+              return null;
+            }));
   }
 
   private static long bytesWaitingWith(
@@ -203,20 +202,19 @@ final class SchemaCheck {
         ? CompletableFuture.completedFuture(null)
         : schemas
             .find(side.payloads, unknown, client, payer)
-            .handle(
-                (problems, failure) -> {
-                  if (problems == null) {
-                    result =
-                        () -> {
-                          throw withoutRegistry(failure);
-                        };
-                  } else {
-                    Map<NamedSchema, String> all = new HashMap<>(side.found);
-                    all.putAll(problems);
-                    side.found = all;
-                  }
-                  return null;
-                })
+            .handle((problems, failure) -> {
+              if (problems == null) {
+                result =
+                    () -> {
+                      throw withoutRegistry(failure);
+                    };
+              } else {
+                Map<NamedSchema, String> all = new HashMap<>(side.found);
+                all.putAll(problems);
+                side.found = all;
+              }
+              return null;
+            })
             .toCompletableFuture();
   }
 

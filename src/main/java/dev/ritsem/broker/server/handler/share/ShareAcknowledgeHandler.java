@@ -107,11 +107,10 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
                         new ShareAcknowledgements.Batch(
                             batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes()),
                     request.isRenewAck())
-                .thenAccept(
-                    error -> {
-                      part.setErrorCode(error.code());
-                      completed.run();
-                    }));
+                .thenAccept(error -> {
+                  part.setErrorCode(error.code());
+                  completed.run();
+                }));
       }
     }
     response.setResponses(

@@ -153,12 +153,11 @@ final class ShareFetchOperation {
     }
     request
         .forgottenTopicsData()
-        .forEach(
-            topic ->
-                session.removeAll(
-                    topic.partitions().stream()
-                        .map(partition -> key(topic.topicId(), partition))
-                        .toList()));
+        .forEach(topic ->
+            session.removeAll(
+                topic.partitions().stream()
+                    .map(partition -> key(topic.topicId(), partition))
+                    .toList()));
     if (isFinal || maxBytes <= 0 || request.maxRecords() <= 0) {
       fetched();
     } else {
@@ -499,18 +498,16 @@ final class ShareFetchOperation {
     parts
         .partitions()
         .broker(leaderId)
-        .ifPresent(
-            broker ->
-                ClientAddress.of(broker, context.connection())
-                    .ifPresent(
-                        address ->
-                            response
-                                .nodeEndpoints()
-                                .add(
-                                    new NodeEndpoint()
-                                        .setNodeId(leaderId)
-                                        .setHost(address.host())
-                                        .setPort(address.port())
-                                        .setRack(broker.rack()))));
+        .ifPresent(broker ->
+            ClientAddress.of(broker, context.connection())
+                .ifPresent(address ->
+                    response
+                        .nodeEndpoints()
+                        .add(
+                            new NodeEndpoint()
+                                .setNodeId(leaderId)
+                                .setHost(address.host())
+                                .setPort(address.port())
+                                .setRack(broker.rack()))));
   }
 }

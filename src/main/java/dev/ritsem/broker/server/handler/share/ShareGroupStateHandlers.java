@@ -347,21 +347,20 @@ public final class ShareGroupStateHandlers {
         return;
       }
       SharePartitionKey key = key(topicId, partition);
-      calls.add(
-          (parts, place) ->
-              states.tell(
-                  request.apply(
-                      key,
-                      parts.at(
-                          place,
-                          (R answer) -> {
-                            answered.accept(answer);
-                            return ErrorCode.NONE;
-                          },
-                          refusal -> {
-                            refused.accept(refusal);
-                            return refusal.error();
-                          }))));
+      calls.add((parts, place) ->
+          states.tell(
+              request.apply(
+                  key,
+                  parts.at(
+                      place,
+                      (R answer) -> {
+                        answered.accept(answer);
+                        return ErrorCode.NONE;
+                      },
+                      refusal -> {
+                        refused.accept(refusal);
+                        return refusal.error();
+                      }))));
     }
 
     /** Asks the coordinators; the response is complete when all have answered. */

@@ -82,17 +82,16 @@ public final class AlterPartitionReassignmentsHandler
             .setAllowReplicationFactorChange(factorMayChange)
             .setErrorCode(ErrorCode.NONE.code())
             .setErrorMessage(null);
-    results.forEach(
-        (topic, partitions) ->
-            response
-                .responses()
-                .add(
-                    new ReassignableTopicResponse()
-                        .setName(topic)
-                        .setPartitions(
-                            partitions.stream()
-                                .map(AlterPartitionReassignmentsHandler::entry)
-                                .toList())));
+    results.forEach((topic, partitions) ->
+        response
+            .responses()
+            .add(
+                new ReassignableTopicResponse()
+                    .setName(topic)
+                    .setPartitions(
+                        partitions.stream()
+                            .map(AlterPartitionReassignmentsHandler::entry)
+                            .toList())));
     return response;
   }
 

@@ -66,13 +66,12 @@ public final class AlterReplicaLogDirsHandler
     Map<String, List<CompletableFuture<AlterReplicaLogDirPartitionResult>>> results =
         new TreeMap<>();
     destinations(request)
-        .forEach(
-            (topic, byPartition) ->
-                results.put(
-                    topic,
-                    byPartition.entrySet().stream()
-                        .map(one -> result(topic, one.getKey(), one.getValue()))
-                        .toList()));
+        .forEach((topic, byPartition) ->
+            results.put(
+                topic,
+                byPartition.entrySet().stream()
+                    .map(one -> result(topic, one.getKey(), one.getValue()))
+                    .toList()));
     ResponseSender.sendLazilyWhenDone(
         CompletableFuture.allOf(
                 results.values().stream()
@@ -115,11 +114,10 @@ public final class AlterReplicaLogDirsHandler
     return directory
         .map(path -> move(topic, partition, path))
         .orElseGet(() -> CompletableFuture.completedFuture(ErrorCode.LOG_DIR_NOT_FOUND))
-        .thenApply(
-            error ->
-                new AlterReplicaLogDirPartitionResult()
-                    .setPartitionIndex(partition)
-                    .setErrorCode(error.code()))
+        .thenApply(error ->
+            new AlterReplicaLogDirPartitionResult()
+                .setPartitionIndex(partition)
+                .setErrorCode(error.code()))
         .toCompletableFuture();
   }
 
@@ -132,11 +130,10 @@ public final class AlterReplicaLogDirsHandler
     }
     return replicas
         .move(new TopicPartition(topic, partition), directory)
-        .thenApply(
-            error ->
-                error == ErrorCode.REPLICA_NOT_AVAILABLE && !exists(topic, partition)
-                    ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-                    : error);
+        .thenApply(error ->
+            error == ErrorCode.REPLICA_NOT_AVAILABLE && !exists(topic, partition)
+                ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                : error);
   }
 
   private boolean exists(String topic, int partition) {
@@ -147,14 +144,13 @@ public final class AlterReplicaLogDirsHandler
   private static AlterReplicaLogDirsResponseData answer(
       Map<String, List<CompletableFuture<AlterReplicaLogDirPartitionResult>>> results) {
     AlterReplicaLogDirsResponseData response = new AlterReplicaLogDirsResponseData();
-    results.forEach(
-        (topic, partitions) ->
-            response
-                .results()
-                .add(
-                    new AlterReplicaLogDirTopicResult()
-                        .setTopicName(topic)
-                        .setPartitions(partitions.stream().map(CompletableFuture::join).toList())));
+    results.forEach((topic, partitions) ->
+        response
+            .results()
+            .add(
+                new AlterReplicaLogDirTopicResult()
+                    .setTopicName(topic)
+                    .setPartitions(partitions.stream().map(CompletableFuture::join).toList())));
     return response;
   }
 }

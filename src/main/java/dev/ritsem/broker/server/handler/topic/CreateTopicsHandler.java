@@ -102,9 +102,8 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         topic.numPartitions(),
         topic.replicationFactor(),
         topic.assignments().stream()
-            .map(
-                assignment ->
-                    new ReplicaAssignment(assignment.partitionIndex(), assignment.brokerIds()))
+            .map(assignment ->
+                new ReplicaAssignment(assignment.partitionIndex(), assignment.brokerIds()))
             .toList(),
         configs);
   }
@@ -149,14 +148,13 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
 
   private List<CreatableTopicConfigs> configs(Map<String, String> overrides) {
     return descriptions.topic(overrides).stream()
-        .map(
-            config ->
-                new CreatableTopicConfigs()
-                    .setName(config.name())
-                    .setValue(config.value())
-                    .setReadOnly(config.readOnly())
-                    .setConfigSource(config.source().id())
-                    .setIsSensitive(config.sensitive()))
+        .map(config ->
+            new CreatableTopicConfigs()
+                .setName(config.name())
+                .setValue(config.value())
+                .setReadOnly(config.readOnly())
+                .setConfigSource(config.source().id())
+                .setIsSensitive(config.sensitive()))
         .toList();
   }
 

@@ -151,11 +151,10 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
                 Collectors.groupingBy(
                     one -> one.partition().topic(), TreeMap::new, Collectors.toList()));
     return byTopic.entrySet().stream()
-        .map(
-            topic ->
-                new DescribeLogDirsTopic()
-                    .setName(topic.getKey())
-                    .setPartitions(topic.getValue().stream().map(this::entry).toList()))
+        .map(topic ->
+            new DescribeLogDirsTopic()
+                .setName(topic.getKey())
+                .setPartitions(topic.getValue().stream().map(this::entry).toList()))
         .toList();
   }
 

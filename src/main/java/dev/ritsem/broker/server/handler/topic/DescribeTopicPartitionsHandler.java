@@ -84,11 +84,10 @@ public final class DescribeTopicPartitionsHandler
         .setTopics(
             keyed(
                 request.topics().stream()
-                    .map(
-                        topic ->
-                            new DescribeTopicPartitionsResponseTopic()
-                                .setName(topic.name())
-                                .setErrorCode(ErrorCode.INVALID_REQUEST.code()))
+                    .map(topic ->
+                        new DescribeTopicPartitionsResponseTopic()
+                            .setName(topic.name())
+                            .setErrorCode(ErrorCode.INVALID_REQUEST.code()))
                     .toList()));
   }
 

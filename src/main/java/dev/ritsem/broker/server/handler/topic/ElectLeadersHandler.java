@@ -107,15 +107,14 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
     if (context.version() >= FIRST_VERSION_WITH_ERROR) {
       response.setErrorCode(error.code());
     }
-    results.forEach(
-        (topic, partitions) ->
-            response
-                .replicaElectionResults()
-                .add(
-                    new ReplicaElectionResult()
-                        .setTopic(topic)
-                        .setPartitionResult(
-                            partitions.stream().map(ElectLeadersHandler::entry).toList())));
+    results.forEach((topic, partitions) ->
+        response
+            .replicaElectionResults()
+            .add(
+                new ReplicaElectionResult()
+                    .setTopic(topic)
+                    .setPartitionResult(
+                        partitions.stream().map(ElectLeadersHandler::entry).toList())));
     return response;
   }
 

@@ -163,14 +163,13 @@ public final class InternalTopicCreation {
     failures.forEach((topic, why) -> attempts.put(topic, new Attempt(account, endNanos, why)));
     failures.entrySet().stream()
         .findFirst()
-        .ifPresent(
-            first ->
-                log.warn(
-                    "{} of {} internal topics were not created, such as {}: {}",
-                    failures.size(),
-                    topics.size(),
-                    first.getKey(),
-                    first.getValue()));
+        .ifPresent(first ->
+            log.warn(
+                "{} of {} internal topics were not created, such as {}: {}",
+                failures.size(),
+                topics.size(),
+                first.getKey(),
+                first.getValue()));
   }
 
   /** A reason is kept, and may quote a config of any length. */

@@ -238,16 +238,15 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                     context.access(), request.includeClusterAuthorizedOperations()));
     for (BrokerRegistration broker : BrokersImage.of(image).active()) {
       ClientAddress.of(broker, context.connection())
-          .ifPresent(
-              address ->
-                  response
-                      .brokers()
-                      .add(
-                          new MetadataResponseBroker()
-                              .setNodeId(broker.id().value())
-                              .setHost(address.host())
-                              .setPort(address.port())
-                              .setRack(broker.rack())));
+          .ifPresent(address ->
+              response
+                  .brokers()
+                  .add(
+                      new MetadataResponseBroker()
+                          .setNodeId(broker.id().value())
+                          .setHost(address.host())
+                          .setPort(address.port())
+                          .setRack(broker.rack())));
     }
     return response;
   }

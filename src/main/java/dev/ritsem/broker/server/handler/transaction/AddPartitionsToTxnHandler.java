@@ -107,16 +107,14 @@ public final class AddPartitionsToTxnHandler
 
     Set<TopicPartition> partitions() {
       Set<TopicPartition> partitions = new HashSet<>();
-      topics.forEach(
-          topic ->
-              topic
-                  .partitions()
-                  .forEach(
-                      partition -> {
-                        if (partition >= 0) {
-                          partitions.add(new TopicPartition(topic.name(), partition));
-                        }
-                      }));
+      topics.forEach(topic ->
+          topic
+              .partitions()
+              .forEach(partition -> {
+                if (partition >= 0) {
+                  partitions.add(new TopicPartition(topic.name(), partition));
+                }
+              }));
       return partitions;
     }
   }

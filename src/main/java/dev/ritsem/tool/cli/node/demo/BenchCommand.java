@@ -170,17 +170,15 @@ public final class BenchCommand extends RitsemCommand {
             .withCompressionType(compression);
     long start = System.nanoTime();
     Source.range(1, records)
-        .map(
-            number ->
-                ProducerMessage.of(
-                    new ProducerRecord<byte[], byte[]>(topic, payloads[number % PAYLOADS]),
-                    System.nanoTime()))
+        .map(number ->
+            ProducerMessage.of(
+                new ProducerRecord<byte[], byte[]>(topic, payloads[number % PAYLOADS]),
+                System.nanoTime()))
         .via(Producer.flow(settings))
         .toMat(
-            Sink.foreach(
-                result ->
-                    latency.recordValue(
-                        Math.min(System.nanoTime() - result.passThrough(), LATENCY_MAX_NANOS))),
+            Sink.foreach(result ->
+                latency.recordValue(
+                    Math.min(System.nanoTime() - result.passThrough(), LATENCY_MAX_NANOS))),
             Keep.right())
         .run(system)
         .toCompletableFuture()

@@ -109,11 +109,10 @@ final class DemoRun {
             .withClientId("demo-reader");
     return Consumer.plainSource(
             settings, Subscriptions.topics(DemoNode.TOPIC).startingAt(StartAt.earliest()))
-        .map(
-            record -> {
-              reassembly.accept(ChunkRecord.of(record), System.nanoTime());
-              return reassembly.completed();
-            })
+        .map(record -> {
+          reassembly.accept(ChunkRecord.of(record), System.nanoTime());
+          return reassembly.completed();
+        })
         .takeWhile(completed -> completed < chunks.count(), true)
         .runWith(Sink.ignore(), system)
         .thenApply(done -> System.nanoTime());

@@ -75,15 +75,14 @@ final class FileReassembly {
    */
   List<String> faults(Map<String, String> sent) {
     List<String> all = new ArrayList<>(faults);
-    sent.forEach(
-        (label, digest) -> {
-          String received = digests.get(label);
-          if (received == null) {
-            all.add(label + ": not received");
-          } else if (!received.equals(digest)) {
-            all.add("%s: SHA-256 is %s, expected %s".formatted(label, received, digest));
-          }
-        });
+    sent.forEach((label, digest) -> {
+      String received = digests.get(label);
+      if (received == null) {
+        all.add(label + ": not received");
+      } else if (!received.equals(digest)) {
+        all.add("%s: SHA-256 is %s, expected %s".formatted(label, received, digest));
+      }
+    });
     digests.keySet().stream()
         .filter(label -> !sent.containsKey(label))
         .forEach(label -> all.add(label + ": received, but never sent"));

@@ -168,13 +168,12 @@ final class BackgroundStart {
   private void refuseSecondNode() {
     PidFile.read(directory)
         .filter(entry -> entry.process().isPresent())
-        .ifPresent(
-            entry -> {
-              throw new ToolException(
-                  ExitCode.NODE,
-                  "node %s is already running with its data in %s (pid %s)"
-                      .formatted(entry.nodeId(), directory, entry.pid()));
-            });
+        .ifPresent(entry -> {
+          throw new ToolException(
+              ExitCode.NODE,
+              "node %s is already running with its data in %s (pid %s)"
+                  .formatted(entry.nodeId(), directory, entry.pid()));
+        });
   }
 
   private List<String> command() {

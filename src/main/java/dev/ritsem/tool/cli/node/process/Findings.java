@@ -29,12 +29,11 @@ final class Findings {
 
   static List<JsonObject> json(List<Finding> findings) {
     return findings.stream()
-        .map(
-            one ->
-                new JsonObject()
-                    .with("subject", one.subject())
-                    .with("text", one.text())
-                    .with("blocking", one.prevents()))
+        .map(one ->
+            new JsonObject()
+                .with("subject", one.subject())
+                .with("text", one.text())
+                .with("blocking", one.prevents()))
         .toList();
   }
 

@@ -142,12 +142,11 @@ public final class JoinCommand extends ActionCommand {
     }
     others.secrets().stream()
         .filter(name -> !given.contains(name))
-        .forEach(
-            name ->
-                err()
-                    .printf(
-                        "Cannot read %s from the other nodes. If this node needs it, use --set %1$s=…%n",
-                        name));
+        .forEach(name ->
+            err()
+                .printf(
+                    "Cannot read %s from the other nodes. If this node needs it, use --set %1$s=…%n",
+                    name));
     err().flush();
     return taken;
   }
@@ -201,17 +200,15 @@ public final class JoinCommand extends ActionCommand {
    */
   static int freePort(String host, int first, Set<Integer> reserved) {
     return IntStream.range(first, Math.min(first + PORTS_TRIED, PORT_MAX + 1))
-        .filter(
-            port ->
-                IntStream.of(port, NodeAddresses.portBeside(port))
-                    .allMatch(one -> !reserved.contains(one) && isFree(host, one)))
+        .filter(port ->
+            IntStream.of(port, NodeAddresses.portBeside(port))
+                .allMatch(one -> !reserved.contains(one) && isFree(host, one)))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ToolException(
-                    ExitCode.NODE,
-                    "no free port found from %s upwards; choose one with --set listeners=PLAINTEXT://%s:PORT"
-                        .formatted(first, host)));
+        .orElseThrow(() ->
+            new ToolException(
+                ExitCode.NODE,
+                "no free port found from %s upwards; choose one with --set listeners=PLAINTEXT://%s:PORT"
+                    .formatted(first, host)));
   }
 
   private static boolean isFree(String host, int port) {

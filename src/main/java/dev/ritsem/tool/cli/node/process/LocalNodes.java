@@ -40,11 +40,10 @@ public final class LocalNodes {
     }
     Map<String, Health> healths = byCluster(states.keySet(), new ClusterHealth(command, timeout));
     if (output.isTable()) {
-      healths.forEach(
-          (id, health) -> {
-            out.printf("Cluster %s is ", id);
-            HealthReport.print(health, out);
-          });
+      healths.forEach((id, health) -> {
+        out.printf("Cluster %s is ", id);
+        HealthReport.print(health, out);
+      });
     } else {
       List<JsonObject> all = new ArrayList<>();
       states.forEach((node, state) -> all.add(json(node, state, healths.get(node.clusterId()))));
@@ -64,13 +63,12 @@ public final class LocalNodes {
       }
     }
     Map<String, Health> healths = new LinkedHashMap<>();
-    clusters.forEach(
-        (id, members) -> {
-          Health health = cluster.read(members);
-          if (health != null) {
-            healths.put(id, health);
-          }
-        });
+    clusters.forEach((id, members) -> {
+      Health health = cluster.read(members);
+      if (health != null) {
+        healths.put(id, health);
+      }
+    });
     return healths;
   }
 

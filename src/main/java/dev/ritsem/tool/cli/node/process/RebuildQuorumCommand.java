@@ -57,12 +57,11 @@ public final class RebuildQuorumCommand extends ActionCommand {
     Settings settings = new StartRequest(config, null, assignments, false, null).load().settings();
     Survivor survivor =
         QuorumRebuild.offline(SystemResources.REAL, settings, execute)
-            .orElseThrow(
-                () ->
-                    new ToolException(
-                        ExitCode.FAILED,
-                        "there is no metadata in %s. Run this on a voter that still has its data"
-                            .formatted(LogSettings.directories(settings).get(0))));
+            .orElseThrow(() ->
+                new ToolException(
+                    ExitCode.FAILED,
+                    "there is no metadata in %s. Run this on a voter that still has its data"
+                        .formatted(LogSettings.directories(settings).get(0))));
     show(survivor);
     out()
         .println(
@@ -92,12 +91,11 @@ public final class RebuildQuorumCommand extends ActionCommand {
       out().println("The last changes that it knows of:");
       survivor
           .lastChanges()
-          .forEach(
-              change ->
-                  out()
-                      .printf(
-                          "  %s  %s: %s%n",
-                          Instant.ofEpochMilli(change.time()), change.subject(), change.text()));
+          .forEach(change ->
+              out()
+                  .printf(
+                      "  %s  %s: %s%n",
+                      Instant.ofEpochMilli(change.time()), change.subject(), change.text()));
     }
     out().println("\nWhat may be lost:");
     if (survivor.missingChanges() > 0) {

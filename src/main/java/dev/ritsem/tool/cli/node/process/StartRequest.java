@@ -134,12 +134,11 @@ public record StartRequest(
     SocketServerSettings.controllerProtocols(settings).entrySet().stream()
         .findFirst()
         .filter(listener -> listener.getValue().equals("PLAINTEXT"))
-        .ifPresent(
-            listener -> {
-              throw new SettingsException(
-                  "%s cannot protect the plaintext controller listener %s. Set %2$s:SSL in listener.security.protocol.map"
-                      .formatted(SECURE, listener.getKey()));
-            });
+        .ifPresent(listener -> {
+          throw new SettingsException(
+              "%s cannot protect the plaintext controller listener %s. Set %2$s:SSL in listener.security.protocol.map"
+                  .formatted(SECURE, listener.getKey()));
+        });
   }
 
   /** The listeners of a setting, with SASL_SSL in the place of PLAINTEXT. */

@@ -191,15 +191,14 @@ public final class TakeoverCommand extends ActionCommand {
     loaded.notes().forEach(note -> out().printf("%n%s%n", note));
     loaded.warnings().forEach(warning -> out().printf("%nWarning: %s%n", warning));
     HttpAddress.of(loaded.settings())
-        .ifPresent(
-            address ->
-                out()
-                    .printf(
-                        "%nRitsem opens HTTP ports that Kafka does not have:%n"
-                            + "  %s:%s for metrics and the console, which can change the cluster%n"
-                            + "  ritsem.registry.port (default 8081) and ritsem.rest.port (default 8082) on the same host%n"
-                            + "They require authentication if a client listener does. An empty ritsem.http.address closes them.%n",
-                        address.host(), address.port()));
+        .ifPresent(address ->
+            out()
+                .printf(
+                    "%nRitsem opens HTTP ports that Kafka does not have:%n"
+                        + "  %s:%s for metrics and the console, which can change the cluster%n"
+                        + "  ritsem.registry.port (default 8081) and ritsem.rest.port (default 8082) on the same host%n"
+                        + "They require authentication if a client listener does. An empty ritsem.http.address closes them.%n",
+                    address.host(), address.port()));
   }
 
   private void line(String what, int count, @Nullable String more) {

@@ -50,10 +50,9 @@ class ExpensiveAssignmentsTest {
       IntFunction<Set<TopicId>> subscription) {
     List<MemberSubscription> all =
         IntStream.range(0, members)
-            .mapToObj(
-                i ->
-                    new MemberSubscription(
-                        CollidingNames.of(i, 249), null, subscription.apply(i), Map.of()))
+            .mapToObj(i ->
+                new MemberSubscription(
+                    CollidingNames.of(i, 249), null, subscription.apply(i), Map.of()))
             .toList();
 
     var assigned = assignor.assign(new GroupSubscription(all, topics));

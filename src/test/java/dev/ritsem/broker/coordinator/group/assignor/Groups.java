@@ -92,16 +92,15 @@ final class Groups {
             group.members().stream().map(MemberSubscription::memberId).toList());
     for (MemberSubscription member : group.members()) {
       of(assignment, member.memberId())
-          .forEach(
-              (topic, partitions) -> {
-                assertThat(member.topics()).contains(topic);
-                assertThat(partitions).isNotEmpty();
-                for (int partition : partitions) {
-                  assertThat(owned.computeIfAbsent(topic, id -> new TreeSet<>()).add(partition))
-                      .as("%s-%d has one owner", topic, partition)
-                      .isTrue();
-                }
-              });
+          .forEach((topic, partitions) -> {
+            assertThat(member.topics()).contains(topic);
+            assertThat(partitions).isNotEmpty();
+            for (int partition : partitions) {
+              assertThat(owned.computeIfAbsent(topic, id -> new TreeSet<>()).add(partition))
+                  .as("%s-%d has one owner", topic, partition)
+                  .isTrue();
+            }
+          });
     }
     Map<TopicId, SortedSet<Integer>> wanted = new HashMap<>();
     for (MemberSubscription member : group.members()) {

@@ -149,18 +149,17 @@ class UniformAssignorTest {
       loads = new int[group.members().size()];
       group
           .partitions()
-          .forEach(
-              (topic, count) -> {
-                List<Integer> subscribers = new ArrayList<>();
-                for (int i = 0; i < group.members().size(); i++) {
-                  if (group.members().get(i).topics().contains(topic)) {
-                    subscribers.add(i);
-                  }
-                }
-                for (int partition = 0; partition < count && !subscribers.isEmpty(); partition++) {
-                  choices.add(subscribers);
-                }
-              });
+          .forEach((topic, count) -> {
+            List<Integer> subscribers = new ArrayList<>();
+            for (int i = 0; i < group.members().size(); i++) {
+              if (group.members().get(i).topics().contains(topic)) {
+                subscribers.add(i);
+              }
+            }
+            for (int partition = 0; partition < count && !subscribers.isEmpty(); partition++) {
+              choices.add(subscribers);
+            }
+          });
     }
 
     long squares() {

@@ -21,13 +21,12 @@ class ClassicCommitValidatorTest {
     CommitterIdentity committer =
         new CommitterIdentity(memberId, instanceId, generation, transactional, 9);
     ErrorCode[] error = {ErrorCode.NONE};
-    group.act(
-        (classic, nowMs, output) -> {
-          WireException refusal =
-              catchThrowableOfType(
-                  WireException.class, () -> classic.checkCommit(committer, nowMs, output));
-          error[0] = refusal == null ? ErrorCode.NONE : refusal.error();
-        });
+    group.act((classic, nowMs, output) -> {
+      WireException refusal =
+          catchThrowableOfType(
+              WireException.class, () -> classic.checkCommit(committer, nowMs, output));
+      error[0] = refusal == null ? ErrorCode.NONE : refusal.error();
+    });
     return error[0];
   }
 

@@ -121,17 +121,16 @@ class ClassicGroupRecoveryTest {
         "consumer",
         protocol,
         java.util.stream.IntStream.range(0, members)
-            .mapToObj(
-                i ->
-                    new GroupMigration.Member(
-                        "m" + i,
-                        null,
-                        "client",
-                        "/127.0.0.1",
-                        60_000,
-                        SESSION_MS,
-                        List.of(protocol("range", ""), protocol("sticky", "")),
-                        bytes("a" + i)))
+            .mapToObj(i ->
+                new GroupMigration.Member(
+                    "m" + i,
+                    null,
+                    "client",
+                    "/127.0.0.1",
+                    60_000,
+                    SESSION_MS,
+                    List.of(protocol("range", ""), protocol("sticky", "")),
+                    bytes("a" + i)))
             .toList());
   }
 

@@ -233,9 +233,8 @@ final class RandomMember {
       kept.values().stream().min(Comparator.comparingInt(Set::size)).orElseThrow().add(partition);
     }
     Map<String, Bytes> assignments = new HashMap<>();
-    kept.forEach(
-        (id, partitions) ->
-            assignments.put(id, Consumers.assignment(partitions.toArray(Integer[]::new))));
+    kept.forEach((id, partitions) ->
+        assignments.put(id, Consumers.assignment(partitions.toArray(Integer[]::new))));
     return assignments;
   }
 

@@ -184,13 +184,11 @@ class ConvergenceTest {
     void assertNothingIsReadByTwo() {
       Map<List<Object>, String> readers = new HashMap<>();
       for (SimulatedMember member : members) {
-        member.held.forEach(
-            (topic, partitions) ->
-                partitions.forEach(
-                    partition ->
-                        assertThat(readers.put(List.of(topic, partition), member.id))
-                            .as("%s-%d is read by %s and", topic, partition, member.id)
-                            .isNull()));
+        member.held.forEach((topic, partitions) ->
+            partitions.forEach(partition ->
+                assertThat(readers.put(List.of(topic, partition), member.id))
+                    .as("%s-%d is read by %s and", topic, partition, member.id)
+                    .isNull()));
       }
     }
 
@@ -201,9 +199,8 @@ class ConvergenceTest {
         assertThat(member.held)
             .as("what %s reads", member.id)
             .isEqualTo(driver.described(member.id).target());
-        member.held.forEach(
-            (topic, partitions) ->
-                read.computeIfAbsent(topic, id -> new java.util.TreeSet<>()).addAll(partitions));
+        member.held.forEach((topic, partitions) ->
+            read.computeIfAbsent(topic, id -> new java.util.TreeSet<>()).addAll(partitions));
       }
       for (SimulatedMember member : members) {
         for (String name : member.topics) {

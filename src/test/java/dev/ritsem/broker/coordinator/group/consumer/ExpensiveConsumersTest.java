@@ -241,10 +241,9 @@ class ExpensiveConsumersTest {
             "consumer",
             "range",
             IntStream.range(0, 3)
-                .mapToObj(
-                    i ->
-                        new GroupMigration.Member(
-                            "m" + i, null, "client", "host", 10_000, 10_000, protocols, many))
+                .mapToObj(i ->
+                    new GroupMigration.Member(
+                        "m" + i, null, "client", "host", 10_000, 10_000, protocols, many))
                 .toList());
 
     assertThat(group.tell(Heartbeat.join("new", "wide")).refusal())

@@ -153,11 +153,10 @@ final class SimulatedMember {
     pending = assignment;
     boolean gives =
         held.entrySet().stream()
-            .anyMatch(
-                topic ->
-                    !assignment
-                        .getOrDefault(topic.getKey(), new TreeSet<>())
-                        .containsAll(topic.getValue()));
+            .anyMatch(topic ->
+                !assignment
+                    .getOrDefault(topic.getKey(), new TreeSet<>())
+                    .containsAll(topic.getValue()));
     revokedMs = gives ? nowMs + revocationMs : nowMs;
     nextMs = Math.min(nextMs, Math.max(revokedMs, nowMs));
     finishRevocation(nowMs);

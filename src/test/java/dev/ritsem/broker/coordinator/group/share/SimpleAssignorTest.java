@@ -45,11 +45,10 @@ class SimpleAssignorTest {
             Map<Integer, Integer> readers = new HashMap<>();
             assigned
                 .values()
-                .forEach(
-                    topics ->
-                        topics.values().stream()
-                            .flatMap(Collection::stream)
-                            .forEach(partition -> readers.merge(partition, 1, Integer::sum)));
+                .forEach(topics ->
+                    topics.values().stream()
+                        .flatMap(Collection::stream)
+                        .forEach(partition -> readers.merge(partition, 1, Integer::sum)));
             int sharing = (members + partitions - 1) / partitions;
             assertThat(readers).hasSize(partitions);
             assertThat(readers.values())

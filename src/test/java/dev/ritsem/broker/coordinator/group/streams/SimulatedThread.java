@@ -92,12 +92,11 @@ final class SimulatedThread {
     Map<TaskId, Long> ends = new HashMap<>();
     tasks
         .all()
-        .forEach(
-            task -> {
-              offsets.put(
-                  task, isRestored(task, nowMs) && !hasEmptyChangelogs ? CHANGELOG_RECORDS : 0L);
-              ends.put(task, hasEmptyChangelogs ? Long.MAX_VALUE : CHANGELOG_RECORDS);
-            });
+        .forEach(task -> {
+          offsets.put(
+              task, isRestored(task, nowMs) && !hasEmptyChangelogs ? CHANGELOG_RECORDS : 0L);
+          ends.put(task, hasEmptyChangelogs ? Long.MAX_VALUE : CHANGELOG_RECORDS);
+        });
     beat.restored(offsets, ends);
   }
 

@@ -254,15 +254,14 @@ class StickyTaskAssignorTest {
       List<Member> members, Map<String, AssignedTasks> assignment) {
     return new ArrayList<>(
         members.stream()
-            .map(
-                member ->
-                    new Member(
-                        member.id(),
-                        member.processId(),
-                        member.clientTags(),
-                        assignment.getOrDefault(member.id(), AssignedTasks.NONE),
-                        false,
-                        Set.of()))
+            .map(member ->
+                new Member(
+                    member.id(),
+                    member.processId(),
+                    member.clientTags(),
+                    assignment.getOrDefault(member.id(), AssignedTasks.NONE),
+                    false,
+                    Set.of()))
             .toList());
   }
 

@@ -161,11 +161,10 @@ class StreamsConvergenceTest {
         thread
             .tasks
             .all()
-            .forEach(
-                task ->
-                    assertThat(copies.put(List.of(task, thread.processId), thread.id))
-                        .as("%s has copies in %s of %s and", task, thread.processId, thread.id)
-                        .isNull());
+            .forEach(task ->
+                assertThat(copies.put(List.of(task, thread.processId), thread.id))
+                    .as("%s has copies in %s of %s and", task, thread.processId, thread.id)
+                    .isNull());
       }
     }
 

@@ -168,16 +168,13 @@ class ClientQuotaHandlersTest {
     List<String> results = new ArrayList<>();
     response
         .entries()
-        .forEach(
-            entry -> {
-              List<String> names = new ArrayList<>();
-              entry
-                  .entity()
-                  .forEach(part -> names.add(part.entityType() + "=" + part.entityName()));
-              results.add(
-                  "%s %d %s"
-                      .formatted(String.join(" ", names), entry.errorCode(), entry.errorMessage()));
-            });
+        .forEach(entry -> {
+          List<String> names = new ArrayList<>();
+          entry.entity().forEach(part -> names.add(part.entityType() + "=" + part.entityName()));
+          results.add(
+              "%s %d %s"
+                  .formatted(String.join(" ", names), entry.errorCode(), entry.errorMessage()));
+        });
     return results;
   }
 
@@ -193,22 +190,20 @@ class ClientQuotaHandlersTest {
 
   private List<String> describe(boolean strict, ComponentData... filter) {
     return describeWith(strict, filter).entries().stream()
-        .map(
-            entry -> {
-              List<String> names = new ArrayList<>();
-              entry
-                  .entity()
-                  .forEach(
-                      part ->
-                          names.add(
-                              part.entityType()
-                                  + "="
-                                  + (part.entityName() == null ? "" : part.entityName())));
-              Collections.sort(names, Collections.reverseOrder());
-              Map<String, Double> values = new TreeMap<>();
-              entry.values().forEach(value -> values.put(value.key(), value.value()));
-              return String.join(" ", names) + " " + values;
-            })
+        .map(entry -> {
+          List<String> names = new ArrayList<>();
+          entry
+              .entity()
+              .forEach(part ->
+                  names.add(
+                      part.entityType()
+                          + "="
+                          + (part.entityName() == null ? "" : part.entityName())));
+          Collections.sort(names, Collections.reverseOrder());
+          Map<String, Double> values = new TreeMap<>();
+          entry.values().forEach(value -> values.put(value.key(), value.value()));
+          return String.join(" ", names) + " " + values;
+        })
         .toList();
   }
 

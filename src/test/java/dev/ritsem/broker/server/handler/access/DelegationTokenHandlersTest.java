@@ -239,14 +239,13 @@ class DelegationTokenHandlersTest {
             new Client(byToken, SecurityProtocol.SASL_SSL));
 
     assertThat(unauthenticated)
-        .allSatisfy(
-            anonymous -> {
-              short refused = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
-              assertThat(create(anonymous, -1).errorCode()).isEqualTo(refused);
-              assertThat(renew(anonymous, new byte[1], -1).errorCode()).isEqualTo(refused);
-              assertThat(expire(anonymous, new byte[1], -1).errorCode()).isEqualTo(refused);
-              assertThat(describe(anonymous, null).errorCode()).isEqualTo(refused);
-            });
+        .allSatisfy(anonymous -> {
+          short refused = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
+          assertThat(create(anonymous, -1).errorCode()).isEqualTo(refused);
+          assertThat(renew(anonymous, new byte[1], -1).errorCode()).isEqualTo(refused);
+          assertThat(expire(anonymous, new byte[1], -1).errorCode()).isEqualTo(refused);
+          assertThat(describe(anonymous, null).errorCode()).isEqualTo(refused);
+        });
   }
 
   @Test
@@ -274,11 +273,10 @@ class DelegationTokenHandlersTest {
             .setMaxLifetimeMs(lifetimeMs)
             .setRenewers(
                 List.of(renewers).stream()
-                    .map(
-                        name ->
-                            new CreatableRenewers()
-                                .setPrincipalType(KafkaPrincipal.USER_TYPE)
-                                .setPrincipalName(name))
+                    .map(name ->
+                        new CreatableRenewers()
+                            .setPrincipalType(KafkaPrincipal.USER_TYPE)
+                            .setPrincipalName(name))
                     .toList()),
         CreateDelegationTokenResponseData.class,
         client);
@@ -312,11 +310,10 @@ class DelegationTokenHandlersTest {
                 owners == null
                     ? null
                     : owners.stream()
-                        .map(
-                            name ->
-                                new DescribeDelegationTokenOwner()
-                                    .setPrincipalType(KafkaPrincipal.USER_TYPE)
-                                    .setPrincipalName(name))
+                        .map(name ->
+                            new DescribeDelegationTokenOwner()
+                                .setPrincipalType(KafkaPrincipal.USER_TYPE)
+                                .setPrincipalName(name))
                         .toList()),
         DescribeDelegationTokenResponseData.class,
         client);

@@ -168,9 +168,8 @@ class AlterConfigsHandlersTest {
         .containsEntry("segment.bytes", "3000000 of DYNAMIC_BROKER_CONFIG");
     assertThat(controller.settingsOf(new BrokerId(2), Settings.defaults()).get())
         .as("another broker")
-        .satisfies(
-            settings ->
-                assertThat(LogConfig.of(Map.of(), settings).segmentBytes()).isEqualTo(2_000_000));
+        .satisfies(settings ->
+            assertThat(LogConfig.of(Map.of(), settings).segmentBytes()).isEqualTo(2_000_000));
   }
 
   @Test
@@ -275,9 +274,8 @@ class AlterConfigsHandlersTest {
 
     assertThat(alter(1, topic("a", config("retention.ms", SET, "7")), topic("b")).responses())
         .hasSize(2)
-        .allSatisfy(
-            response ->
-                assertThat(response.errorCode()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code()));
+        .allSatisfy(response ->
+            assertThat(response.errorCode()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code()));
   }
 
   @ParameterizedTest
@@ -307,12 +305,11 @@ class AlterConfigsHandlersTest {
     // Each name lowers the hash of a change by as much as its value raises it.
     AlterConfigsResource[] resources =
         IntStream.range(0, 100_000)
-            .mapToObj(
-                i ->
-                    resource(
-                        ConfigResource.Type.UNKNOWN,
-                        "" + i,
-                        config("k", SET, withHash(-31 * ("" + i).hashCode()))))
+            .mapToObj(i ->
+                resource(
+                    ConfigResource.Type.UNKNOWN,
+                    "" + i,
+                    config("k", SET, withHash(-31 * ("" + i).hashCode()))))
             .toArray(AlterConfigsResource[]::new);
 
     HandlerCalls.FutureReply reply =

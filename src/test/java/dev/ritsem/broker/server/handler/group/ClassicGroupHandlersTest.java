@@ -175,10 +175,9 @@ class ClassicGroupHandlersTest {
   void rejectsInvalidGroups() {
     JoinGroupRequestData many = joining();
     IntStream.range(0, 101)
-        .forEach(
-            i ->
-                many.protocols()
-                    .add(new JoinGroupRequestProtocol().setName("p" + i).setMetadata(new byte[0])));
+        .forEach(i ->
+            many.protocols()
+                .add(new JoinGroupRequestProtocol().setName("p" + i).setMetadata(new byte[0])));
     JoinGroupRequestData large = joining();
     large
         .protocols()
@@ -296,12 +295,11 @@ class ClassicGroupHandlersTest {
                 .send(
                     new LeaveGroupResult(
                         asked.members().stream()
-                            .map(
-                                member ->
-                                    new Left(
-                                        member.memberId(),
-                                        member.instanceId(),
-                                        ErrorCode.UNKNOWN_MEMBER_ID))
+                            .map(member ->
+                                new Left(
+                                    member.memberId(),
+                                    member.instanceId(),
+                                    ErrorCode.UNKNOWN_MEMBER_ID))
                             .toList())));
     LeaveGroupRequestData request = new LeaveGroupRequestData().setGroupId("g");
     if (version < 3) {

@@ -388,17 +388,15 @@ class OffsetHandlersTest {
     List<Tuple> errors = new ArrayList<>();
     response
         .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        partition ->
-                            errors.add(
-                                tuple(
-                                    topic.name(),
-                                    partition.partitionIndex(),
-                                    ErrorCode.of(partition.errorCode())))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(partition ->
+                    errors.add(
+                        tuple(
+                            topic.name(),
+                            partition.partitionIndex(),
+                            ErrorCode.of(partition.errorCode())))));
     assertThat(errors)
         .containsExactly(
             tuple("a", 0, ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC),
@@ -489,40 +487,36 @@ class OffsetHandlersTest {
     if (version < 8) {
       response
           .topics()
-          .forEach(
-              topic ->
-                  topic
-                      .partitions()
-                      .forEach(
-                          p ->
-                              offsets.add(
-                                  tuple(
-                                      topic.name(),
-                                      p.partitionIndex(),
-                                      p.committedOffset(),
-                                      p.committedLeaderEpoch(),
-                                      p.metadata(),
-                                      ErrorCode.of(p.errorCode())))));
+          .forEach(topic ->
+              topic
+                  .partitions()
+                  .forEach(p ->
+                      offsets.add(
+                          tuple(
+                              topic.name(),
+                              p.partitionIndex(),
+                              p.committedOffset(),
+                              p.committedLeaderEpoch(),
+                              p.metadata(),
+                              ErrorCode.of(p.errorCode())))));
       return offsets;
     }
     response
         .groups()
         .get(0)
         .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        p ->
-                            offsets.add(
-                                tuple(
-                                    version >= WITH_IDS ? named(topic.topicId()) : topic.name(),
-                                    p.partitionIndex(),
-                                    p.committedOffset(),
-                                    p.committedLeaderEpoch(),
-                                    p.metadata(),
-                                    ErrorCode.of(p.errorCode())))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(p ->
+                    offsets.add(
+                        tuple(
+                            version >= WITH_IDS ? named(topic.topicId()) : topic.name(),
+                            p.partitionIndex(),
+                            p.committedOffset(),
+                            p.committedLeaderEpoch(),
+                            p.metadata(),
+                            ErrorCode.of(p.errorCode())))));
     return offsets;
   }
 
@@ -535,16 +529,12 @@ class OffsetHandlersTest {
     List<Tuple> errors = new ArrayList<>();
     response
         .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(
-                        partition ->
-                            errors.add(
-                                tuple(
-                                    partition.partitionIndex(),
-                                    ErrorCode.of(partition.errorCode())))));
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(partition ->
+                    errors.add(
+                        tuple(partition.partitionIndex(), ErrorCode.of(partition.errorCode())))));
     return errors;
   }
 

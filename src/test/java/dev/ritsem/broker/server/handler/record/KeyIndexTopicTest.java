@@ -146,47 +146,42 @@ class KeyIndexTopicTest {
             "true",
             "ritsem.delayed.delivery.enable",
             "true")
-        .forEach(
-            (name, value) -> {
-              assertThatThrownBy(() -> alter(topic, name, value, AlterConfigOp.OpType.SET))
-                  .hasMessageContaining(name + " must be");
-              NewTopic other =
-                  new NewTopic("other", 1, (short) 1)
-                      .configs(Map.of(KeySequences.TOPIC_CONFIG, "true", name, value));
-              assertThatThrownBy(() -> admin.createTopics(List.of(other)).all().get())
-                  .hasMessageContaining(name + " must be");
-            });
+        .forEach((name, value) -> {
+          assertThatThrownBy(() -> alter(topic, name, value, AlterConfigOp.OpType.SET))
+              .hasMessageContaining(name + " must be");
+          NewTopic other =
+              new NewTopic("other", 1, (short) 1)
+                  .configs(Map.of(KeySequences.TOPIC_CONFIG, "true", name, value));
+          assertThatThrownBy(() -> admin.createTopics(List.of(other)).all().get())
+              .hasMessageContaining(name + " must be");
+        });
     assertThatThrownBy(
             () -> alter(topic, KeySequences.TOPIC_CONFIG, "", AlterConfigOp.OpType.DELETE))
         .hasMessageContaining("cannot be changed");
-    assertThatThrownBy(
-            () ->
-                alter(
-                    cluster.createTopic(1),
-                    KeySequences.TOPIC_CONFIG,
-                    "true",
-                    AlterConfigOp.OpType.SET))
+    assertThatThrownBy(() ->
+            alter(
+                cluster.createTopic(1),
+                KeySequences.TOPIC_CONFIG,
+                "true",
+                AlterConfigOp.OpType.SET))
         .hasMessageContaining("cannot be changed");
     assertThatThrownBy(
             () -> admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get())
         .hasMessageContaining("key index");
-    assertThatThrownBy(
-            () ->
-                admin
-                    .deleteRecords(
-                        Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(-1)))
-                    .all()
-                    .get())
+    assertThatThrownBy(() ->
+            admin
+                .deleteRecords(
+                    Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(-1)))
+                .all()
+                .get())
         .hasCauseInstanceOf(PolicyViolationException.class);
   }
 
   @Test
   void tieringIsRefused() {
-    assertThatThrownBy(
-            () ->
-                KeyIndexRules.complete(
-                    topic,
-                    Map.of(KeySequences.TOPIC_CONFIG, "true", "remote.storage.enable", " TRUE")))
+    assertThatThrownBy(() ->
+            KeyIndexRules.complete(
+                topic, Map.of(KeySequences.TOPIC_CONFIG, "true", "remote.storage.enable", " TRUE")))
         .hasMessageContaining("remote.storage.enable must be");
   }
 

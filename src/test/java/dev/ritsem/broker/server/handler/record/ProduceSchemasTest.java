@@ -281,10 +281,8 @@ class ProduceSchemasTest {
                             new TopicProduceData()
                                 .setName("t")
                                 .setPartitionData(
-                                    Stream.generate(
-                                            () ->
-                                                new PartitionProduceData()
-                                                    .setRecords(copyOf(batch)))
+                                    Stream.generate(() ->
+                                            new PartitionProduceData().setRecords(copyOf(batch)))
                                         .limit(times)
                                         .toList()))
                         .iterator()));

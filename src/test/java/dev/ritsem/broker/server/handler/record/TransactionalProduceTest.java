@@ -237,11 +237,10 @@ class TransactionalProduceTest {
     List<PartitionProduceData> data =
         IntStream.range(0, batches.length)
             .filter(partition -> batches[partition] != null)
-            .mapToObj(
-                partition ->
-                    new PartitionProduceData()
-                        .setIndex(partition)
-                        .setRecords(new WireRecords(new MemoryRecordsSlice(batches[partition]))))
+            .mapToObj(partition ->
+                new PartitionProduceData()
+                    .setIndex(partition)
+                    .setRecords(new WireRecords(new MemoryRecordsSlice(batches[partition]))))
             .toList();
     ProduceRequestData request =
         new ProduceRequestData()

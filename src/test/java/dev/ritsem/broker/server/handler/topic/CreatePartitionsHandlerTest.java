@@ -94,10 +94,8 @@ class CreatePartitionsHandlerTest {
 
     assertThat(response.results())
         .hasSize(2)
-        .allSatisfy(
-            result ->
-                assertThat(result.errorCode())
-                    .isEqualTo(ErrorCode.THROTTLING_QUOTA_EXCEEDED.code()));
+        .allSatisfy(result ->
+            assertThat(result.errorCode()).isEqualTo(ErrorCode.THROTTLING_QUOTA_EXCEEDED.code()));
   }
 
   private int partitions(String topic) {

@@ -120,12 +120,11 @@ class CreateTopicsHandlerTest {
 
     assertThat(response.topics())
         .hasSize(2)
-        .allSatisfy(
-            topic -> {
-              assertThat(topic.errorCode()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code());
-              assertThat(topic.errorMessage()).isEqualTo("too late");
-              assertThat(topic.numPartitions()).isEqualTo(-1);
-            });
+        .allSatisfy(topic -> {
+          assertThat(topic.errorCode()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code());
+          assertThat(topic.errorMessage()).isEqualTo("too late");
+          assertThat(topic.numPartitions()).isEqualTo(-1);
+        });
   }
 
   @Test

@@ -157,9 +157,8 @@ class DescribeLogDirsHandlerTest {
     var responses =
         Stream.of("eve", "eve", "eve", "eve", "ada")
             .map(ClosableConnection::of)
-            .map(
-                user ->
-                    HandlerCalls.start(handler, 4, new DescribeLogDirsRequestData(), user).sent())
+            .map(user ->
+                HandlerCalls.start(handler, 4, new DescribeLogDirsRequestData(), user).sent())
             .toList();
 
     pool.remove().run();

@@ -123,13 +123,12 @@ class DescribeTopicPartitionsHandlerTest {
     }
 
     assertThat(call(request("a")).topics().find("a").partitions())
-        .allSatisfy(
-            partition -> {
-              assertThat(partition.errorCode()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE.code());
-              assertThat(partition.leaderId()).isEqualTo(-1);
-              assertThat(partition.leaderEpoch()).isPositive();
-              assertThat(partition.offlineReplicas()).hasSize(2);
-            });
+        .allSatisfy(partition -> {
+          assertThat(partition.errorCode()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE.code());
+          assertThat(partition.leaderId()).isEqualTo(-1);
+          assertThat(partition.leaderEpoch()).isPositive();
+          assertThat(partition.offlineReplicas()).hasSize(2);
+        });
   }
 
   @ParameterizedTest

@@ -109,13 +109,9 @@ class InternalTopicCreationTest {
       String prefix = "t".repeat(230) + user + "-";
       creation.create(
           IntStream.range(0, 100)
-              .mapToObj(
-                  i ->
-                      new InternalTopic(
-                          prefix + i,
-                          1,
-                          (short) 1,
-                          new TreeMap<>(Map.of("\u20ac".repeat(600), "1"))))
+              .mapToObj(i ->
+                  new InternalTopic(
+                      prefix + i, 1, (short) 1, new TreeMap<>(Map.of("\u20ac".repeat(600), "1"))))
               .toList(),
           context(ClosableConnection.of("user" + user)));
     }

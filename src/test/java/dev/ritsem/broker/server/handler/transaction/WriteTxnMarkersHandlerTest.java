@@ -276,22 +276,19 @@ class WriteTxnMarkersHandlerTest {
     List<Tuple> answers = new ArrayList<>();
     response
         .markers()
-        .forEach(
-            marker ->
-                marker
-                    .topics()
-                    .forEach(
-                        topic ->
-                            topic
-                                .partitions()
-                                .forEach(
-                                    partition ->
-                                        answers.add(
-                                            tuple(
-                                                marker.producerId(),
-                                                topic.name(),
-                                                partition.partitionIndex(),
-                                                ErrorCode.of(partition.errorCode()))))));
+        .forEach(marker ->
+            marker
+                .topics()
+                .forEach(topic ->
+                    topic
+                        .partitions()
+                        .forEach(partition ->
+                            answers.add(
+                                tuple(
+                                    marker.producerId(),
+                                    topic.name(),
+                                    partition.partitionIndex(),
+                                    ErrorCode.of(partition.errorCode()))))));
     return answers;
   }
 }

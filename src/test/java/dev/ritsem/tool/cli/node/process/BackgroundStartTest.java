@@ -18,10 +18,9 @@ class BackgroundStartTest {
     Process ended = new ProcessBuilder("false").start();
     ended.waitFor();
 
-    assertThatThrownBy(
-            () ->
-                new BackgroundStart.Begun(ended, directory, output, directory.resolve("ritsem.log"))
-                    .serving())
+    assertThatThrownBy(() ->
+            new BackgroundStart.Begun(ended, directory, output, directory.resolve("ritsem.log"))
+                .serving())
         .hasMessageContainingAll(output.toString(), "is the disk full?", "without --daemon");
   }
 

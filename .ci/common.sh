@@ -18,6 +18,13 @@ install_packages() {
   echo "Could not install $* (this needs root and apt-get). Tests that need a missing program are skipped."
 }
 
+# install_program PROGRAM PACKAGE [OPTION...]: for what Debian 12 lacks, or has only in an old version.
+install_program() {
+  PATH=$PATH:$PWD/target/$1/bin
+  command -v "$1" > /dev/null || micromamba create -q -y -p "$PWD/target/$1" -c conda-forge "${@:2}" ||
+    echo "Could not install $1 (this needs micromamba). The tests that need it are skipped."
+}
+
 # Sums one attribute over the reports that Surefire and Failsafe wrote in the current step.
 sum() {
   find target/{surefire,failsafe}-reports -name 'TEST-*.xml' -newer "$step_start" -exec cat {} + 2> /dev/null |

@@ -17,28 +17,23 @@ permissions:
 
 jobs:
   verify:
-    name: JDK ${{ matrix.java }}
     runs-on: ubuntu-24.04
     timeout-minutes: 20
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/tools
+      - uses: actions/cache@v5
         with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
-          cache: maven
+          path: ~/.m2/repository
+          key: maven-default-${{ hashFiles('pom.xml') }}
       - run: mvn -B verify ${{ inputs.coverage && '-Pcoverage' || '' }}
       - if: inputs.coverage
         uses: actions/upload-artifact@v5
         with:
-          name: coverage-jdk-${{ matrix.java }}
+          name: coverage
           path: target/site/jacoco
       - if: failure()
         uses: actions/upload-artifact@v5
         with:
-          name: test-logs-jdk-${{ matrix.java }}
+          name: test-logs
           path: target/test-logs

@@ -23,10 +23,11 @@ jobs:
       image: debian:12
       options: --init --privileged
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless binutils procps curl postgresql prometheus npm
+      - run: apt-get update -qq && apt-get install -y -qq git binutils procps curl libatomic1 postgresql prometheus
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The compatibility tests build the last release.
+      - uses: ./.github/actions/tools
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
@@ -35,15 +36,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - if: matrix.part == 'release'
         uses: azure/setup-helm@v4
-      # The release tests use the Java runtime that a release bundles.
-      - if: matrix.part == 'release'
-        uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - run: .ci/nightly ${{ matrix.part }} ${JAVA_HOME_25_X64:+"-Dritsem.runtime.jdk=$JAVA_HOME_25_X64"}
-        env:
-          JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
+      - run: .ci/nightly ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v5
         with:

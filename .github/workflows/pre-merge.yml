@@ -17,8 +17,9 @@ jobs:
       image: debian:12
       options: --init --privileged
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless binutils procps curl
+      - run: apt-get update -qq && apt-get install -y -qq git binutils procps curl libatomic1
       - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository

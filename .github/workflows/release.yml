@@ -19,19 +19,13 @@ jobs:
     # The distribution that the image is based on.
     container: debian:12
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless binutils
+      - run: apt-get update -qq && apt-get install -y -qq git binutils curl libatomic1
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory '*'
       - name: Check that the tag matches the version
         run: grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - name: Build on JDK 17, and bundle JDK 25
-        env:
-          JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
-        run: scripts/release --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --runtime "$JAVA_HOME_25_X64"
+      - uses: ./.github/actions/tools
+      - run: scripts/release --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - uses: actions/upload-artifact@v5
         with:
           name: unsigned

@@ -30,9 +30,9 @@
       <plugin>
         <groupId>net.alchim31.maven</groupId>
         <artifactId>scala-maven-plugin</artifactId>
-        <version>4.9.10</version>
+        <version>4.10.2</version>
         <configuration>
-          <scalaVersion>2.13.16</scalaVersion>
+          <scalaVersion>2.13.18</scalaVersion>
           <recompileMode>all</recompileMode>
           <testSourceDir>${project.basedir}/src/test/scala</testSourceDir>
         </configuration>

@@ -150,7 +150,7 @@ class ApplicationsIT {
                 .formatted(version()));
     ExternalProgram.build(
             application,
-            "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
             "-Dmdep.outputFile=" + classPath)
         .mustSucceed();
 

@@ -152,9 +152,7 @@ class PackageIT {
   }
 
   private Path unpack(boolean withJava) throws IOException {
-    extract(
-        withJava ? ".*-with-java" : ".*(?<!-with-java|-connect)",
-        "run mvn package -Pquick, with a JDK that has jmods");
+    extract(withJava ? ".*-with-java" : ".*(?<!-with-java|-connect)", "run mvn package -Pquick");
     try (Stream<Path> unpacked = Files.list(directory.toRealPath())) {
       return unpacked
           .filter(path -> path.getFileName().toString().startsWith("ritsem-"))

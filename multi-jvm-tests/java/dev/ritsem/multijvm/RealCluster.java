@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
 /**
- * JUnit 5 extension: a cluster of real nodes, each in a separate process, which a test can kill,
+ * JUnit extension: a cluster of real nodes, each in a separate process, which a test can kill,
  * pause, stop, restart and separate:
  *
  * <pre>{@code

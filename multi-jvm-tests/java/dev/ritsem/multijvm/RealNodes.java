@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
 /**
- * JUnit 5 extension that starts real nodes and ends them after the test:
+ * JUnit extension that starts real nodes and ends them after the test:
  *
  * <pre>{@code
  * @RegisterExtension final RealNodes nodes = new RealNodes();

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Java 17 does not check that an actor handles each message of its protocol. Two checks together
- * do: each message {@code Name} of an actor's sealed {@code Command} has a method {@code onName} in
- * one of the actor's states (here), and a private method that is written but not registered is
- * unused, which the compiler reports.
+ * Akka's builders do not check that an actor handles each message of its protocol. Two checks
+ * together do: each message {@code Name} of an actor's sealed {@code Command} has a method {@code
+ * onName} in one of the actor's states (here), and a private method that is written but not
+ * registered is unused, which the compiler reports.
  */
 class ActorProtocolRules {
   private static final String PROTOCOL = "Command";

@@ -54,7 +54,7 @@ final class Containers implements AfterEachCallback {
     Programs.assumeInstalled("podman", "runc", "ip", "curl");
     String name = "ritsem-" + Checkout.version();
     Path archive = Checkout.root().resolve("target/" + name + "-with-java.tar.gz");
-    assumeTrue(Files.exists(archive), "run mvn package -Pquick, with a JDK that has jmods");
+    assumeTrue(Files.exists(archive), "run mvn package -Pquick");
     run("tar", "xzf", archive, "-C", directory);
     Path home = directory.resolve(name);
     run(

@@ -107,6 +107,7 @@ public final class SendProducer<K, V> implements AutoCloseable {
     return call.answer.thenApply(results -> withPassThrough(results, envelope.passThrough()));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void offer(ProducerEnvelope<K, V, Call<K, V>> envelope, Call<K, V> call) {
     QueueOfferResult offered = queue.offer(envelope);
     if (offered == QueueOfferResult.dropped()) {

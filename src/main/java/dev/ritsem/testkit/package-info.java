@@ -1,5 +1,5 @@
 /**
- * Ritsem for tests: {@link dev.ritsem.testkit.RitsemTest} gives a JUnit 5 test its own node or
+ * Ritsem for tests: {@link dev.ritsem.testkit.RitsemTest} gives a JUnit test its own node or
  * cluster in the test's JVM, with clients, topics, an adjustable clock and fault injection. {@link
  * dev.ritsem.testkit.RitsemCluster} is the same without JUnit. Clusters share nothing and leave
  * nothing behind, so tests may run in parallel.

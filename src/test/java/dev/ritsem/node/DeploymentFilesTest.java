@@ -34,8 +34,8 @@ class DeploymentFilesTest {
       Map<String, String> settings = new HashMap<>();
       service
           .path("environment")
-          .fields()
-          .forEachRemaining(variable ->
+          .properties()
+          .forEach(variable ->
               settings.put(
                   key(variable.getKey().substring("KAFKA_".length())),
                   variable.getValue().asText()));

@@ -5,8 +5,7 @@ import java.util.function.Supplier;
 
 /**
  * A new thread for each piece of blocking work in a test. {@link CompletableFuture}'s default
- * executor is no place for it: on two cores and JDK 25 it has a single thread, which all tests
- * share.
+ * executor is no place for it: on two cores it has a single thread, which all tests share.
  */
 public final class Background {
   private Background() {}

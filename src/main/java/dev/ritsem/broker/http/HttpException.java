@@ -42,7 +42,7 @@ public final class HttpException extends RuntimeException {
 
   private final int status;
   private final int code;
-  private final Map<String, String> headers;
+  private final transient Map<String, String> headers;
 
   public HttpException(int status, String message) {
     this(status, status, message, Map.of());

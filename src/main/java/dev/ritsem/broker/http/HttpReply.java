@@ -1,6 +1,7 @@
 package dev.ritsem.broker.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -38,7 +39,8 @@ public sealed interface HttpReply {
                     .streamReadConstraints(
                         StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
                     .build())
-            .serializationInclusion(JsonInclude.Include.NON_NULL)
+            .defaultPropertyInclusion(
+                JsonInclude.Value.construct(Include.NON_NULL, Include.NON_NULL))
             .build();
 
     private Json() {}

@@ -201,8 +201,8 @@ final class PayloadReader {
     List<ReferencedSchema> references = new ArrayList<>();
     content
         .path(ValidationReads.REFERENCES)
-        .fields()
-        .forEachRemaining(
+        .properties()
+        .forEach(
             one -> references.add(new ReferencedSchema(one.getKey(), one.getValue().asText())));
     String text = content.path(ValidationReads.TEXT).asText();
     Known known;

@@ -22,7 +22,7 @@ final class EventLoopLoad {
    */
   EventLoopLoad(EventLoop loop, long nanoTime) {
     this.lastNanos = nanoTime;
-    this.threadId = loop.submit(() -> Thread.currentThread().getId());
+    this.threadId = loop.submit(() -> Thread.currentThread().threadId());
   }
 
   /** The share of time in which the thread did nothing, between the last two samples. */

@@ -573,6 +573,7 @@ public final class SocketServer {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void sweep(EventLoop loop) {
     long now = parts.clock().nanoTime();
     for (SocketConnection connection : connections) {

@@ -242,6 +242,7 @@ public final class TieredStorage {
   }
 
   /** On the timer's thread. */
+  @SuppressWarnings("ReferenceEquality")
   private void check() {
     threads.adapt();
     indexes.removeUnused(setting(TierSettings.INDEX_CACHE_TTL_MS));
@@ -286,6 +287,7 @@ public final class TieredStorage {
     return !SystemTopics.isInternal(topic) && !topic.equals(SystemTopics.REMOTE_LOG_METADATA);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private UploadScheduler begin(Partition partition, int tieredEpoch) {
     TieredLog log =
         new TieredLog(

@@ -95,6 +95,7 @@ public final class RestartingControl implements Control {
     Callbacks.onSuccess(control.isShutdown(), () -> detach(control));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void detach(Control control) {
     synchronized (this) {
       if (running.isDone() && !running.isCompletedExceptionally() && running.join() == control) {

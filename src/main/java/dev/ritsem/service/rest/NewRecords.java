@@ -24,6 +24,8 @@ final class NewRecords {
 
   private final TopicReader reader;
   private final ActorSystem<?> system;
+
+  @SuppressWarnings("UndefinedEquals") // Each future is a key of its own.
   private final Map<CompletableFuture<Set<TopicPartition>>, Waiting> waiting =
       new ConcurrentHashMap<>();
 

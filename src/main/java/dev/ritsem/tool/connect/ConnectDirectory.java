@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * installed plugins. A copy of it works on a machine without a network.
  */
 public final class ConnectDirectory {
-  /** The newest version of which MirrorMaker is on Maven Central too. */
-  public static final String VERSION = "4.3.2";
+  /** The version against which the {@link #WORKER_CLASSES} are compiled. */
+  public static final String VERSION = "4.4.0";
 
   /** By name, because only a worker can load it. */
   static final String AUTHENTICATION = "dev.ritsem.tool.connect.WorkerAuthentication";
@@ -39,7 +39,6 @@ public final class ConnectDirectory {
           "dev.ritsem.tool.connect.WorkerSecret");
 
   private static final String LOG4J = "2.26.1";
-  private static final String JETTY = "12.0.39";
 
   /** Kafka's own distribution logs with Log4j, and only with it the worker's log has levels. */
   private static final List<String> RUNTIME =
@@ -48,28 +47,12 @@ public final class ConnectDirectory {
           "org.apache.logging.log4j:log4j-slf4j-impl:" + LOG4J,
           "org.apache.logging.log4j:log4j-core:" + LOG4J);
 
-  /** Newer patch releases than Connect has, with fixes of vulnerabilities. */
+  /** Newer releases than Connect has, with fixes of vulnerabilities. */
   private static final List<String> PATCHED =
-      Stream.concat(
-              Stream.of(
-                      "jetty-alpn-client",
-                      "jetty-client",
-                      "jetty-http",
-                      "jetty-io",
-                      "jetty-security",
-                      "jetty-server",
-                      "jetty-session",
-                      "jetty-util")
-                  .map(name -> "org.eclipse.jetty:" + name + ":" + JETTY),
-              Stream.of(
-                  "org.eclipse.jetty.ee10:jetty-ee10-servlet:" + JETTY,
-                  "org.eclipse.jetty.ee10:jetty-ee10-servlets:" + JETTY,
-                  "com.github.luben:zstd-jni:1.5.7-17",
-                  "org.xerial.snappy:snappy-java:1.1.10.12"))
-          .toList();
+      List.of("com.github.luben:zstd-jni:1.6.0-3", "org.xerial.snappy:snappy-java:1.1.10.13");
 
   /** Rises with each change of the libraries, so that existing directories get them. */
-  private static final int REVISION = 2;
+  private static final int REVISION = 1;
 
   /**
    * What the worker brings. A plugin with its own copies does not work with it: Jackson, for

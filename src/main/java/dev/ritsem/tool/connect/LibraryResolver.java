@@ -4,21 +4,19 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.apache.maven.repository.internal.MavenRepositorySystemUtils;
 import org.apache.maven.settings.Mirror;
 import org.apache.maven.settings.Settings;
 import org.apache.maven.settings.building.DefaultSettingsBuilderFactory;
 import org.apache.maven.settings.building.DefaultSettingsBuildingRequest;
 import org.apache.maven.settings.building.SettingsBuildingException;
-import org.eclipse.aether.DefaultRepositorySystemSession;
 import org.eclipse.aether.RepositorySystem;
+import org.eclipse.aether.RepositorySystemSession.CloseableSession;
 import org.eclipse.aether.artifact.Artifact;
 import org.eclipse.aether.artifact.DefaultArtifact;
 import org.eclipse.aether.collection.CollectRequest;
 import org.eclipse.aether.graph.Dependency;
 import org.eclipse.aether.graph.Exclusion;
 import org.eclipse.aether.repository.Authentication;
-import org.eclipse.aether.repository.LocalRepository;
 import org.eclipse.aether.repository.Proxy;
 import org.eclipse.aether.repository.RemoteRepository;
 import org.eclipse.aether.repository.RepositoryPolicy;
@@ -27,6 +25,7 @@ import org.eclipse.aether.resolution.DependencyRequest;
 import org.eclipse.aether.resolution.DependencyResolutionException;
 import org.eclipse.aether.resolution.VersionResolutionException;
 import org.eclipse.aether.supplier.RepositorySystemSupplier;
+import org.eclipse.aether.supplier.SessionBuilderSupplier;
 import org.eclipse.aether.transfer.ArtifactNotFoundException;
 import org.eclipse.aether.transfer.MetadataNotFoundException;
 import org.eclipse.aether.util.artifact.JavaScopes;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Finds libraries with all that they need in Maven Central or a mirror of it, as Maven does: with
  * the user's settings.xml and local repository. The checksum of each downloaded file is verified.
  */
-public final class LibraryResolver {
+public final class LibraryResolver implements AutoCloseable {
   private static final String CENTRAL_ID = "central";
   private static final String CENTRAL = "https://repo.maven.apache.org/maven2";
 
@@ -50,8 +49,8 @@ public final class LibraryResolver {
 
   private static final String ALL = "*";
 
-  private final RepositorySystem system = new RepositorySystemSupplier().get();
-  private final DefaultRepositorySystemSession session = MavenRepositorySystemUtils.newSession();
+  private final RepositorySystem system;
+  private final CloseableSession session;
   private final RemoteRepository repository;
 
   /**
@@ -63,17 +62,20 @@ public final class LibraryResolver {
     Path maven = home.resolve(".m2");
     Settings settings = settings(maven.resolve("settings.xml"));
     String local = settings.getLocalRepository();
-    session.setLocalRepositoryManager(
-        system.newLocalRepositoryManager(
-            session,
-            new LocalRepository(
-                (local == null ? maven.resolve("repository") : Path.of(local)).toFile())));
-    session.setChecksumPolicy(RepositoryPolicy.CHECKSUM_POLICY_FAIL);
-    session.setSystemProperties(System.getProperties());
-    session.setTransferListener(new DownloadListener(progress));
-    session.setMirrorSelector(given == null ? mirrors(settings) : new DefaultMirrorSelector());
-    session.setAuthenticationSelector(logins(settings));
-    session.setProxySelector(proxies(settings));
+    system = new RepositorySystemSupplier().get();
+    session =
+        new SessionBuilderSupplier(system)
+            .get()
+            .withLocalRepositoryBaseDirectories(
+                local == null ? maven.resolve("repository") : Path.of(local))
+            // Without the environment, whose secrets a downloaded POM could put into a URL.
+            .setSystemProperties(System.getProperties())
+            .setChecksumPolicy(RepositoryPolicy.CHECKSUM_POLICY_FAIL)
+            .setTransferListener(new DownloadListener(progress))
+            .setMirrorSelector(given == null ? mirrors(settings) : new DefaultMirrorSelector())
+            .setAuthenticationSelector(logins(settings))
+            .setProxySelector(proxies(settings))
+            .build();
     RemoteRepository central =
         new RemoteRepository.Builder(
                 CENTRAL_ID, "default", given == null ? CENTRAL : given.toString())
@@ -180,7 +182,7 @@ public final class LibraryResolver {
       Artifact first = found.get(0);
       return new Libraries(
           first.getArtifactId() + "-" + first.getVersion(),
-          found.stream().map(one -> one.getFile().toPath()).toList());
+          found.stream().map(Artifact::getPath).toList());
     } catch (DependencyResolutionException e) {
       String names = String.join(", ", coordinates);
       if (isUnknown(e)) {
@@ -193,6 +195,12 @@ public final class LibraryResolver {
           "Cannot download %s from %s: %s".formatted(names, repository.getUrl(), e.getMessage()),
           e);
     }
+  }
+
+  @Override
+  public void close() {
+    session.close();
+    system.close();
   }
 
   private static boolean isUnknown(Throwable failure) {

@@ -296,7 +296,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
       headers.add(new RecordHeader(key, value));
       keptBytes += key.length() + (value == null ? 0 : value.remaining());
     }
-    return headers;
+    return List.copyOf(headers);
   }
 
   /** Avoids {@code Charset.decode}, which looks up a decoder and copies the text twice. */

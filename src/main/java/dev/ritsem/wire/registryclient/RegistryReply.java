@@ -1,6 +1,7 @@
 package dev.ritsem.wire.registryclient;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.ritsem.base.ErrorCode;
@@ -22,7 +23,9 @@ public record RegistryReply(int status, ByteBuffer body) {
   private static final int OK = 200;
   private static final int NO_CONTENT = 204;
   private static final JsonMapper JSON =
-      UntrustedJson.mapper().serializationInclusion(JsonInclude.Include.NON_NULL).build();
+      UntrustedJson.mapper()
+          .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_NULL, Include.NON_NULL))
+          .build();
 
   /** There is nothing to say. */
   public static final RegistryReply DONE = new RegistryReply(NO_CONTENT, ByteBuffer.allocate(0));

@@ -189,6 +189,7 @@ final class AvroStandardInput {
 
   private byte[] map(Schema schema, ValuePlace place) throws IOException {
     // The same table as in Avro's reader, for the same order: a key's bytes choose its partition.
+    @SuppressWarnings("UndefinedEquals") // The keys of one map have one class.
     Map<CharSequence, byte[]> members = new HashMap<>(1);
     boolean hasStrings = "String".equals(schema.getProp(GenericData.STRING_PROP));
     while (nextMember()) {

@@ -103,7 +103,7 @@ final class JsonSchemaKeywordComparison {
       if (schema.has("enum")) {
         List<JsonNode> values = new ArrayList<>();
         schema.get("enum").forEach(values::add);
-        return values;
+        return List.copyOf(values);
       }
     }
     return List.of("null", "boolean").containsAll(commonTypes(schemas))

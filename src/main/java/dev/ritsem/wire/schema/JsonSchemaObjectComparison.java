@@ -212,7 +212,7 @@ final class JsonSchemaObjectComparison {
         possible.add(other.getValue());
       }
     }
-    return possible;
+    return List.copyOf(possible);
   }
 
   private boolean dependencies(JsonNode now, List<JsonNode> before, ValuePlace place) {

@@ -124,9 +124,8 @@ final class JsonText {
     if (value instanceof ObjectNode object) {
       SortedMap<String, JsonNode> members = new TreeMap<>();
       object
-          .fields()
-          .forEachRemaining(
-              member -> members.put(member.getKey(), sorted(member.getValue(), ofNumber)));
+          .properties()
+          .forEach(member -> members.put(member.getKey(), sorted(member.getValue(), ofNumber)));
       return JSON.createObjectNode().setAll(members);
     }
     return value.isNumber() ? ofNumber.apply(value) : value;

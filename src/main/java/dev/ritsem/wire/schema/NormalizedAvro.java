@@ -68,15 +68,15 @@ final class NormalizedAvro {
     SortedMap<String, JsonNode> others = new TreeMap<>();
     Map<String, JsonNode> sorted = new LinkedHashMap<>();
     owner
-        .fields()
-        .forEachRemaining(attribute -> {
+        .properties()
+        .forEach(attribute -> {
           if (!known.contains(attribute.getKey())) {
             others.put(attribute.getKey(), JsonText.sorted(attribute.getValue()));
           }
         });
     owner
-        .fields()
-        .forEachRemaining(attribute -> {
+        .properties()
+        .forEach(attribute -> {
           if (known.contains(attribute.getKey())) {
             sorted.put(attribute.getKey(), attribute.getValue());
           } else {

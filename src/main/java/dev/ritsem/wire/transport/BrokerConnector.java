@@ -146,6 +146,7 @@ public record BrokerConnector(
   }
 
   /** The root cause of a failure, as text. */
+  @SuppressWarnings("ReferenceEquality")
   static String reason(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null && root.getCause() != root) {

@@ -35,6 +35,7 @@ public class CompactingSslHandler extends SslHandler {
    * @param tasks runs the slow steps of the handshake
    * @param memory holds so many more bytes, or fewer if it is negative
    */
+  @SuppressWarnings("this-escape") // Netty's setter only stores its argument.
   public CompactingSslHandler(SSLEngine engine, Executor tasks, LongConsumer memory) {
     super(engine, tasks);
     this.memory = memory;

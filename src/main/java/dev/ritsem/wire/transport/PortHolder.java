@@ -51,7 +51,7 @@ final class PortHolder {
       // Not Linux, or no IPv6: the process stays unnamed.
       return Set.of();
     }
-    return sockets;
+    return Set.copyOf(sockets);
   }
 
   private static boolean holds(ProcessHandle process, Set<String> sockets) {

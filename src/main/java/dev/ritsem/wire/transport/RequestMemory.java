@@ -187,6 +187,7 @@ public final class RequestMemory {
               && RequestMemory.this.reservedBytes.get() + more > grantsEndBytes);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean mayFinish(Paused connection, long step) {
       AtomicReference<@Nullable Paused> ofNode = RequestMemory.this.favoured;
       // The node's favoured connection stays so: that of its share may be waiting for it.
@@ -352,6 +353,7 @@ public final class RequestMemory {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static boolean ends(AtomicReference<@Nullable Paused> one, Paused connection) {
     return one.get() == connection && one.compareAndSet(connection, null);
   }

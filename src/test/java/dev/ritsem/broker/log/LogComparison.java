@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 
 /** Compares a log with the model of what it has to contain. */
@@ -125,7 +126,8 @@ public final class LogComparison {
   private void checkEpochs() {
     Integer newer = null;
     for (Map.Entry<Integer, Long> epoch : model.epochs().descendingMap().entrySet()) {
-      long end = newer == null ? model.logEndOffset : model.epochs().get(newer);
+      long end =
+          newer == null ? model.logEndOffset : Objects.requireNonNull(model.epochs().get(newer));
       if (end > model.logStartOffset && log.view().latestEpoch() >= epoch.getKey()) {
         assertThat(log.view().endOffsetFor(epoch.getKey()))
             .isEqualTo(new OffsetAndEpoch(end, epoch.getKey()));

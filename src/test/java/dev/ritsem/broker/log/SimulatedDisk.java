@@ -149,6 +149,7 @@ public final class SimulatedDisk implements Disk {
     unforcedNames.clear();
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static void crash(Inode inode, Random random) {
     inode.dropped.clear();
     byte[] written = inode.content();

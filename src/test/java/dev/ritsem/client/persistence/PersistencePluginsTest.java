@@ -159,8 +159,7 @@ class PersistencePluginsTest {
       instance.run(diary -> diary.saveSnapshot("replaced"));
       instance.run(diary -> diary.saveSnapshot("up to " + event));
     }
-    assertThat(compacted(cluster, "akka-journal-snapshots").values())
-        .containsOnly("up to b", "up to c");
+    assertThat(snapshotsOf("snapshots", cluster)).containsOnly("up to b", "up to c");
 
     instance.run(diary -> diary.deleteSnapshot(3));
     get(cluster.admin().createPartitions("akka-journal-snapshots", 7));
@@ -168,7 +167,7 @@ class PersistencePluginsTest {
 
     instance.run(diary -> diary.deleteSnapshots(SnapshotSelectionCriteria.latest()));
     assertThat(recover("snapshots").recovered()).containsExactly("a", "b", "c");
-    assertThat(compacted(cluster, "akka-journal-snapshots")).isEmpty();
+    assertThat(snapshotsOf("snapshots", cluster)).isEmpty();
   }
 
   @Test
@@ -447,6 +446,14 @@ class PersistencePluginsTest {
     records(cluster, topic)
         .forEach(record -> values.compute(record.key(), (key, old) -> record.value()));
     return values;
+  }
+
+  /** The topic also has the snapshots of the other tests. */
+  private static List<String> snapshotsOf(String persistenceId, RitsemCluster cluster) {
+    return compacted(cluster, "akka-journal-snapshots").entrySet().stream()
+        .filter(snapshot -> snapshot.getKey().startsWith(persistenceId + "/"))
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   private static List<ConsumerRecord<String, String>> records(RitsemCluster cluster, String topic) {

@@ -430,7 +430,7 @@ class ConsoleBrowserTest {
         Map.of(
             "/topics?sort=written",
             "orders",
-            "/groups",
+            "/groups?search=absent",
             "No groups found",
             "/partitions",
             "all replicas are in sync",

@@ -88,8 +88,7 @@ class ClassArchivesTest {
   }
 
   @Test
-  void onJava25OnlyNodesHaveAnAotCache() throws Exception {
-    Files.writeString(test.resolve("java/release"), "JAVA_VERSION=\"25.0.3\"\n");
+  void onlyNodesHaveAnAotCache() throws Exception {
     Files.writeString(test.resolve("release"), "");
     run("warm-up");
     run("start");

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The launcher fits a node's options to its heap, here with a script in place of the JVM. */
 class NodeJvmOptionsTest {
   private static final String LIMIT = "-XX:MaxDirectMemorySize=";
+  private static final int UNAVAILABLE = 69;
 
   /** Prints its options, or a heap of 512 MB as the one that it would choose. */
   private static final String JVM =
@@ -107,23 +108,26 @@ class NodeJvmOptionsTest {
     assertThat(start("RITSEM_HEAP_OPTS", "-Xmx8g")).contains("-XX:+ExplicitGCInvokesConcurrent");
   }
 
-  /** A JVM refuses options that it does not know yet, and warns of those that it has dropped. */
+  /** The JVM would only complain about an option that it does not know. */
   @ParameterizedTest
-  @CsvSource({
-    "17.0.15, PerfDataSamplingInterval, UseCompactObjectHeaders",
-    "25, UseCompactObjectHeaders, PerfDataSamplingInterval",
-    "25.0.3, UseCompactObjectHeaders, PerfDataSamplingInterval"
-  })
-  void theOptionsDependOnTheVersionOfJava(String version, String known, String unknown)
-      throws Exception {
+  @CsvSource({"1.8.0_452", "17.0.15", "24"})
+  void anOlderJavaIsRefusedByName(String version) throws Exception {
     Files.writeString(installed.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
     Path links = Files.createDirectory(installed.resolve("links"));
     Files.createSymbolicLink(links.resolve("java"), installed.resolve("bin/java"));
     Map<String, String> onPath =
         Map.of("JAVA_HOME", "", "PATH", links + ":" + System.getenv("PATH"));
 
-    assertThat(start(Map.of())).contains(known).doesNotContain(unknown);
-    assertThat(start(onPath)).contains(known).doesNotContain(unknown);
+    assertThat(start(Map.of(), UNAVAILABLE)).contains(version, "install JDK 25 or newer");
+    assertThat(start(onPath, UNAVAILABLE)).contains(version, "install JDK 25 or newer");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25", "25.0.3", "26-ea"})
+  void java25AndLaterAreAccepted(String version) throws Exception {
+    Files.writeString(installed.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+
+    assertThat(start(Map.of()).lines()).contains("-XX:+UseCompactObjectHeaders");
   }
 
   /** A JVM refuses to start with two. */
@@ -160,6 +164,10 @@ class NodeJvmOptionsTest {
   }
 
   private String start(Map<String, String> variables) throws Exception {
+    return start(variables, 0);
+  }
+
+  private String start(Map<String, String> variables, int exitCode) throws Exception {
     ProcessBuilder builder =
         new ProcessBuilder("bash", installed + "/bin/ritsem", "start").redirectErrorStream(true);
     builder.environment().keySet().retainAll(Set.of("PATH"));
@@ -167,7 +175,7 @@ class NodeJvmOptionsTest {
     builder.environment().putAll(variables);
     Process launcher = builder.start();
     String output = new String(launcher.getInputStream().readAllBytes(), UTF_8);
-    assertThat(launcher.waitFor()).as(output).isZero();
+    assertThat(launcher.waitFor()).as(output).isEqualTo(exitCode);
     return output;
   }
 }

@@ -35,14 +35,14 @@ class ConnectDirectoryTest {
             .formatted(temporary.resolve("repository").toUri()));
     directory = new ConnectDirectory(Files.createDirectory(temporary.resolve("connect")));
     publish("org.example", "driver", "1", "");
-    publish("org.apache.kafka", "connect-api", "4.3.2", "");
+    publish("org.apache.kafka", "connect-api", ConnectDirectory.VERSION, "");
     publish("org.example", "connector", "1", dependency("org.example", "driver", "1"));
     publish(
         "org.example",
         "connector",
         "2",
         dependency("org.example", "driver", "1")
-            + dependency("org.apache.kafka", "connect-api", "4.3.2"));
+            + dependency("org.apache.kafka", "connect-api", ConnectDirectory.VERSION));
   }
 
   @Test
@@ -86,8 +86,9 @@ class ConnectDirectoryTest {
   }
 
   private String install(String coordinates) throws IOException {
-    return directory.installPlugin(
-        coordinates, new LibraryResolver(home, null, (file, bytes) -> {}));
+    try (LibraryResolver resolver = new LibraryResolver(home, null, (file, bytes) -> {})) {
+      return directory.installPlugin(coordinates, resolver);
+    }
   }
 
   private List<String> jars(String plugin) throws IOException {

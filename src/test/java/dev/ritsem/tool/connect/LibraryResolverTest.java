@@ -36,10 +36,8 @@ class LibraryResolverTest {
           exchange.close();
         });
     repository.start();
-    try {
-      URI url = URI.create("http://127.0.0.1:" + repository.getAddress().getPort());
-      LibraryResolver resolver = new LibraryResolver(home, url, (file, bytes) -> {});
-
+    URI url = URI.create("http://127.0.0.1:" + repository.getAddress().getPort());
+    try (LibraryResolver resolver = new LibraryResolver(home, url, (file, bytes) -> {})) {
       assertThatExceptionOfType(LibraryException.class)
           .isThrownBy(() -> resolver.resolve(List.of(coordinates), Set.of(), List.of()))
           .satisfies(

@@ -393,6 +393,7 @@ class ProtobufSchemaTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       textBlock =
           """

@@ -169,12 +169,12 @@ final class MeasuredProcess {
     return count;
   }
 
-  /** Without what the collector fills gaps with: on Java 17, arrays of int. */
+  /** Without what the collector fills gaps with. */
   private static long heapBytes(String histogram) {
     return histogram
         .lines()
         .map(line -> line.strip().split("\\s+"))
-        .filter(row -> row.length >= 4 && row[0].endsWith(":") && !row[3].equals("[I"))
+        .filter(row -> row.length >= 4 && row[0].endsWith(":"))
         .filter(row -> !row[3].contains("jdk.internal.vm.Filler"))
         .mapToLong(row -> Long.parseLong(row[2]))
         .sum();

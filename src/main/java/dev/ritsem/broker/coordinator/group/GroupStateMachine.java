@@ -143,6 +143,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
     expiry.membersAre(membership != null && membership.hasMembers(), nowMs);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void handleByType(
       GroupRequest request, long nowMs, StateMachineOutput<GroupEvent> output) {
     GroupProtocol present = present();
@@ -200,6 +201,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
     output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void describe(
       DescribeClassicGroup request, long nowMs, StateMachineOutput<GroupEvent> output) {
     GroupProtocol present = present();

@@ -189,6 +189,7 @@ final class IndexEntries {
   }
 
   /** Whether the other entries have only been appended to these. */
+  @SuppressWarnings("ReferenceEquality")
   boolean isContinuedBy(IndexEntries other) {
     return blocks.cache() == other.blocks.cache();
   }

@@ -90,7 +90,7 @@ public final class DamageDiscard {
       patches.add(patch);
     }
     patches.sort(Comparator.comparingLong(patch -> patch.offsets().from()));
-    return patches;
+    return List.copyOf(patches);
   }
 
   private void skip(SegmentPatch patch, List<Undecided> aborted) {

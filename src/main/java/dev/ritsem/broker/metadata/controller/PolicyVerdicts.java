@@ -35,6 +35,7 @@ public final class PolicyVerdicts {
     this.round = round;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   static PolicyVerdicts of(Policies policies) {
     return policies == Policies.NONE ? ALLOWED : new PolicyVerdicts(policies, Map.of(), 0);
   }
@@ -44,6 +45,7 @@ public final class PolicyVerdicts {
    *
    * @throws WireException if a policy refuses one, or has not checked all of them yet
    */
+  @SuppressWarnings("ReferenceEquality")
   public void require(List<PolicyCheck> checks) {
     if (policies == Policies.NONE) {
       return;

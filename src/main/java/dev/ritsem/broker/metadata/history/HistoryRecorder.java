@@ -104,6 +104,6 @@ public final class HistoryRecorder {
     }
     List<RecordedChange> mine = new ArrayList<>();
     waiting.forEach(one -> mine.addAll(one.without(recorded)));
-    return mine;
+    return List.copyOf(mine);
   }
 }

@@ -197,6 +197,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   }
 
   /** On the blocking-I/O dispatcher. */
+  @SuppressWarnings("ReferenceEquality")
   private List<Found> scan(Set<TopicPartition> underWay) {
     List<Found> found = new ArrayList<>();
     for (ReplicaHandle partition : parts.registry().all()) {

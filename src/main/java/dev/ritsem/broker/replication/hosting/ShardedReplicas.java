@@ -80,6 +80,7 @@ final class ShardedReplicas extends ReplicaHost {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   boolean isShutOut(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
     return cluster.isTerminated() || cluster.selfMember().status() == MemberStatus.down();

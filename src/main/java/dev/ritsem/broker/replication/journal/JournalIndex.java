@@ -3,6 +3,7 @@ package dev.ritsem.broker.replication.journal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +103,7 @@ final class JournalIndex {
 
   /** Removes an id, so that its entries are obsolete. */
   void remove(String persistenceId) {
-    Entries removed = entries.remove(persistenceId);
+    Entries removed = Objects.requireNonNull(entries.remove(persistenceId));
     removeEvents(removed, Long.MAX_VALUE);
     forget(removed.deletion);
   }

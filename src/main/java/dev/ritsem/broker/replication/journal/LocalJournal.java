@@ -89,6 +89,7 @@ public class LocalJournal extends AsyncWriteJournal {
   /**
    * @param config the plugin's section: {@code segment-bytes} and {@code mark-lost-events}
    */
+  @SuppressWarnings("this-escape") // Akka has set the context and the reference by now.
   public LocalJournal(Config config) {
     SupervisionTree.watchSelf(context());
     this.setup = LocalJournalSetup.of(context().system());

@@ -212,7 +212,7 @@ public final class ReplicaHandle implements Partition {
 
   /** Handles are equal by identity. This hash makes equal runs visit them in the same order. */
   @Override
-  @SuppressWarnings("overrides")
+  @SuppressWarnings({"overrides", "EqualsHashCode"})
   public int hashCode() {
     return id.hashCode();
   }
@@ -590,6 +590,7 @@ public final class ReplicaHandle implements Partition {
     return moveTarget != null;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   public boolean isMovingTo(LogHome target) {
     return moveTarget == target;
   }

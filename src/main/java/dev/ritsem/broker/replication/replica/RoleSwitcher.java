@@ -328,6 +328,7 @@ final class RoleSwitcher implements ReplicaRole.Owner {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public void viewChanged() {
     extension.logChanged();
     Log log = actor.log();

@@ -487,7 +487,7 @@ final class LeaderCore<T> {
     waitingForReplicas
         .released(tooFew ? Math.max(highWatermark, replicatedEnd) : highWatermark)
         .forEach(append -> released.add(new Released<>(append, outcome)));
-    return released;
+    return List.copyOf(released);
   }
 
   /** Removes and returns the appends whose time is up: REQUEST_TIMED_OUT. */

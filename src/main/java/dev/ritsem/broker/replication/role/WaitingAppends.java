@@ -65,7 +65,7 @@ final class WaitingAppends<T> {
     while (!entries.isEmpty() && entries.getFirst().requiredEnd() <= end) {
       released.add(entries.removeFirst().waiting());
     }
-    return released;
+    return List.copyOf(released);
   }
 
   /** Removes and returns the appends whose deadline has passed, oldest first. */

@@ -302,7 +302,7 @@ final class MetadataProgress {
     if (phase == Phase.BEHIND) {
       catchUp(cursor);
     }
-    return visible;
+    return List.copyOf(visible);
   }
 
   /** Moves a cursor to the others at the end of their partitions, if it has come so far. */

@@ -130,8 +130,8 @@ public final class ConnectRest {
     try {
       Map<String, String> config = new TreeMap<>();
       call("GET", path(name, "/config"), null)
-          .fields()
-          .forEachRemaining(one -> config.put(one.getKey(), one.getValue().asText()));
+          .properties()
+          .forEach(one -> config.put(one.getKey(), one.getValue().asText()));
       return config;
     } catch (ConnectRestException e) {
       if (e.isNotFound()) {
@@ -177,7 +177,7 @@ public final class ConnectRest {
     if (count > PROBLEMS_MAX) {
       problems.add("and %s more".formatted(count - PROBLEMS_MAX));
     }
-    return problems;
+    return List.copyOf(problems);
   }
 
   /** Creates a connector. The worker rejects the request if the name is taken. */

@@ -60,6 +60,7 @@ final class LeaderSessions {
   }
 
   /** Reads these partitions from their leaders. */
+  @SuppressWarnings("ReferenceEquality")
   void assign(Map<Uuid, Set<Integer>> assigned, long nowMs) {
     if (assigned == assignment && metadata.current() == cluster && nowMs < assignAtMs) {
       return;

@@ -97,6 +97,7 @@ final class OpenTransaction<K, V> {
   }
 
   /** The offsets to commit for a source. */
+  @SuppressWarnings("ReferenceEquality")
   TransactionOffsets offsets(OffsetCommitter source, GroupMemberIdentity member) {
     Map<TopicIdPartition, Long> offsets = new HashMap<>();
     last.forEach((partition, offset) -> {

@@ -50,8 +50,8 @@ record ActionBody(JsonNode json) {
   Map<String, @Nullable String> texts(String name) {
     Map<String, @Nullable String> texts = new LinkedHashMap<>();
     json.path(name)
-        .fields()
-        .forEachRemaining(field ->
+        .properties()
+        .forEach(field ->
             texts.put(
                 field.getKey(), field.getValue().isNull() ? null : field.getValue().asText()));
     return texts;

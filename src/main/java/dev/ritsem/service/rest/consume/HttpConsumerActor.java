@@ -22,7 +22,7 @@ final class HttpConsumerActor {
 
   sealed interface Command {}
 
-  private sealed interface Operation extends Command {}
+  sealed interface Operation extends Command {}
 
   /** A request of the consumer's owner; see {@link LocalConsumers#answer}. */
   record Request(

@@ -135,7 +135,7 @@ final class KafkaProgram {
                 "-XX:+ExitOnOutOfMemoryError",
                 // As in the launcher. A warning of the JVM would hide the log from lastWords.
                 "--enable-native-access=ALL-UNNAMED",
-                "-Dsun.misc.unsafe.memory.access=allow",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.awt.headless=true",
                 "-Dlog4j2.configurationFile=" + logging,
                 "-Dritsem.log=" + log()));

@@ -52,10 +52,9 @@ final class RepositoryOption {
       throws IOException {
     Files.createDirectories(directory.root());
     DownloadReport report = new DownloadReport(new StatusLine(err), subject);
-    try {
-      T result =
-          installation.run(
-              new LibraryResolver(Path.of(System.getProperty("user.home")), repository, report));
+    Path home = Path.of(System.getProperty("user.home"));
+    try (LibraryResolver resolver = new LibraryResolver(home, repository, report)) {
+      T result = installation.run(resolver);
       report.finish();
       return result;
     } catch (LibraryException e) {

@@ -94,6 +94,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
       this.listener = listener;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void look() {
       FollowerFetchTargets now = brokers.apply(leader);
       if (ended || now == source) {

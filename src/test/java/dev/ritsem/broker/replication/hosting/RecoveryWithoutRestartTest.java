@@ -109,6 +109,7 @@ class RecoveryWithoutRestartTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality")
   void theOnlyReplicaInAnEmptiedLogDirectoryWaitsForTheOperator() throws IOException {
     try (RecoveringCluster replicas = new RecoveringCluster(home)) {
       replicas.keepOnly(ONE);

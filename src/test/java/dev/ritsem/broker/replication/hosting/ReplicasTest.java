@@ -436,6 +436,7 @@ class ReplicasTest {
 
   @Test
   @Tag("pre-merge")
+  @SuppressWarnings("ReferenceEquality")
   void aLogThatCannotBeOpenedIsRetriedUntilItCan() {
     FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
     ManualClock clock = new ManualClock(1_700_000_000_000L);

@@ -101,6 +101,7 @@ class ShardedReplicasTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality")
   void aReplicaStartsWithoutTheShardingOfOtherNodes() {
     try (ReplicationTestNode first = start(FIRST);
         ReplicationTestNode second = start(SECOND)) {

@@ -94,6 +94,7 @@ class StuckReplayRecoveryTest {
     return new StuckReplay(NioDisk.INSTANCE, cluster.homeOf(id).resolve("data"));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static void awaitFailedRetry(ReplicationTestCluster cluster, BrokerId id) {
     Partition first = cluster.partition(id);
     Patience.await(

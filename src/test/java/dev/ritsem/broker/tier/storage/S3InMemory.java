@@ -84,6 +84,7 @@ final class S3InMemory implements AutoCloseable {
     return uploads;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       String query = exchange.getRequestURI().getRawQuery();
@@ -180,7 +181,7 @@ final class S3InMemory implements AutoCloseable {
     end = Math.min(end, object.length);
     exchange
         .getResponseHeaders()
-        .set("Content-Range", "bytes %d-%d/%d".formatted(start, end - 1, object.length));
+        .set("Content-Range", "bytes %s-%s/%s".formatted(start, end - 1, object.length));
     respond(exchange, 206, Arrays.copyOfRange(object, start, end));
   }
 

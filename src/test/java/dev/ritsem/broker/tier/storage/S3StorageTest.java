@@ -118,10 +118,11 @@ class S3StorageTest extends StorageContract {
     s3.fail(S3InMemory.status(500, "InternalError"), S3InMemory.status(503, "SlowDown"));
     segment.copyTo(storage);
     s3.fail(
-        exchange -> exchange.sendResponseHeaders(206, 10_000),
+        S3StorageTest::breakAfterHeaders,
         exchange -> {
           exchange.sendResponseHeaders(206, 10_000);
           exchange.getResponseBody().write(segment.log(), 0, 5_000);
+          exchange.getResponseBody().flush();
         },
         exchange -> S3InMemory.respond(exchange, 206, new byte[4_999]));
 
@@ -135,7 +136,7 @@ class S3StorageTest extends StorageContract {
     CopiedSegment segment = segment(10_000);
     segment.copyTo(storage);
     for (int i = 0; i < 4; i++) {
-      s3.fail(exchange -> exchange.sendResponseHeaders(206, 10_000));
+      s3.fail(S3StorageTest::breakAfterHeaders);
     }
 
     assertThatThrownBy(() -> readAll(storage, segment)).isInstanceOf(IOException.class);
@@ -330,5 +331,10 @@ class S3StorageTest extends StorageContract {
         .isNotInstanceOf(RetriableRemoteStorageException.class)
         .hasMessageContaining(code)
         .hasMessageContaining(advice);
+  }
+
+  private static void breakAfterHeaders(HttpExchange exchange) throws IOException {
+    exchange.sendResponseHeaders(206, 10_000);
+    exchange.getResponseBody().flush();
   }
 }

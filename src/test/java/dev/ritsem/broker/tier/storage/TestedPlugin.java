@@ -24,6 +24,7 @@ public final class TestedPlugin implements RemoteStorageManager {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public Optional<CustomMetadata> copyLogSegmentData(
       RemoteLogSegmentMetadata segment, LogSegmentData data) {
     boolean alone =

@@ -88,6 +88,7 @@ class TierStoragesTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       textBlock =
           """
           remote.log.storage.system.enable=true | set ritsem.tier to s3://BUCKET/PREFIX or to a directory

@@ -129,7 +129,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
             wasLastTooLarge = false;
           }
 
-          /** Follows the rollback, which may have taken back the epoch too. */
+          // Follows the rollback, which may have taken back the epoch too.
           @Override
           public void refuse(ErrorCode error, @Nullable String message) {
             // Only the write that the log will never take gets this error; later ones do not.

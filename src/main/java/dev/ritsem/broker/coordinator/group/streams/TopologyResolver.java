@@ -264,7 +264,7 @@ final class TopologyResolver {
       return ClientNames.shortened(
           "Following topics do not have the same number of partitions: [" + given + "]");
     }
-    int count = given.isEmpty() ? largest(flexible) : given.get(given.firstKey());
+    int count = given.isEmpty() ? largest(flexible) : given.firstEntry().getValue();
     flexible.forEach(topic -> decided.put(topic, count));
     return null;
   }

@@ -467,7 +467,7 @@ final class FetchOperation implements Runnable {
               .setFirstOffset(aborted.firstOffset()));
     }
     abortedRead += result.size();
-    return result;
+    return List.copyOf(result);
   }
 
   private static boolean isWithoutLog(ErrorCode error) {

@@ -122,6 +122,7 @@ final class DemoReport {
     return bytes / MB / (Math.max(1, nanos) / 1e9);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a new dependency.
   private void row(String label, String format, Object... arguments) {
     String text = String.format(Locale.ROOT, format, arguments);
     out.println(Ansi.AUTO.string(String.format("  @|faint %-14s|@ %s", label, text)));

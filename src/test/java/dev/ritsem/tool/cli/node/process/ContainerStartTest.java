@@ -112,8 +112,8 @@ class ContainerStartTest {
       Map<String, String> variables = new HashMap<>();
       service
           .path("environment")
-          .fields()
-          .forEachRemaining(one -> variables.put(one.getKey(), one.getValue().asText()));
+          .properties()
+          .forEach(one -> variables.put(one.getKey(), one.getValue().asText()));
       id++;
       checkSecured(arguments(variables), variables, id);
     }

@@ -173,11 +173,11 @@ class FromKafkaGuideIT {
             "the node on port " + port + " has aborted the open transaction",
             () -> {
               last.add(ClusterContents.of("127.0.0.1:" + port));
-              return last.get(last.size() - 1).stream()
+              return last.getLast().stream()
                   .anyMatch(line -> line.startsWith("transaction pay-open state=CompleteAbort"));
             },
             this::said);
-    return last.get(last.size() - 1);
+    return last.getLast();
   }
 
   private String said() {

@@ -233,7 +233,7 @@ public final class NumberedLoad implements AutoCloseable {
         }
         openByPartition.incrementAndGet(number % partitions);
         byte[] value = ByteBuffer.allocate(VALUE_BYTES).putLong(number).array();
-        Future<RecordMetadata> unused =
+        Future<RecordMetadata> _ =
             producer.send(
                 new ProducerRecord<>(topic, number % partitions, name.getBytes(UTF_8), value),
                 (metadata, error) -> {

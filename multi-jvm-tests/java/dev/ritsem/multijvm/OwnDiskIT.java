@@ -8,10 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,7 +38,7 @@ class OwnDiskIT {
           .await(
               "the node says that its disk is full",
               () -> {
-                Future<RecordMetadata> unused = producer.send(record(16_000));
+                var _ = producer.send(record(16_000));
                 return node.log().contains("No space left on device");
               },
               node::logTail);

@@ -82,25 +82,27 @@ final class RequestCorpus {
   private record Context(ApiKeys api, ByteBuffer batch, Random random) {}
 
   private void write(ByteBuffer out, Type type, Context context, String name) {
-    if (type instanceof TaggedFields) {
-      out.put((byte) 0);
-    } else if (type instanceof Schema schema) {
-      if (type instanceof NullableSchema) {
-        out.put((byte) 1);
+    switch (type) {
+      case TaggedFields _ -> out.put((byte) 0);
+      case Schema schema -> {
+        if (type instanceof NullableSchema) {
+          out.put((byte) 1);
+        }
+        for (BoundField field : schema.fields()) {
+          write(out, field.def.type, context, field.def.name);
+        }
       }
-      for (BoundField field : schema.fields()) {
-        write(out, field.def.type, context, field.def.name);
+      case ArrayOf _ -> {
+        int count = elements(name, context);
+        out.putInt(count);
+        writeElements(out, type, context, name, count);
       }
-    } else if (type instanceof ArrayOf) {
-      int count = elements(name, context);
-      out.putInt(count);
-      writeElements(out, type, context, name, count);
-    } else if (type instanceof CompactArrayOf) {
-      int count = elements(name, context);
-      Varint.write(out, count + 1);
-      writeElements(out, type, context, name, count);
-    } else {
-      writeScalar(out, type, context, name);
+      case CompactArrayOf _ -> {
+        int count = elements(name, context);
+        Varint.write(out, count + 1);
+        writeElements(out, type, context, name, count);
+      }
+      default -> writeScalar(out, type, context, name);
     }
   }
 

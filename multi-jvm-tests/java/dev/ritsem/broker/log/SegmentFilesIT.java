@@ -158,7 +158,7 @@ class SegmentFilesIT {
     try (var files = Files.list(partition)) {
       segments = files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
     }
-    Path last = segments.get(segments.size() - 1);
+    Path last = segments.getLast();
     Files.write(last, new byte[] {0, 0, 0, 0, 0, 0, 1, 1, 0, 0}, StandardOpenOption.APPEND);
     Files.delete(Path.of(segments.get(0).toString().replace(".log", ".index")));
   }

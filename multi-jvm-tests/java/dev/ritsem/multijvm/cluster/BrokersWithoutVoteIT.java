@@ -50,7 +50,7 @@ class BrokersWithoutVoteIT {
     List<RealNode> brokers =
         cluster.nodes().stream()
             .skip(VOTERS)
-            .sorted(Comparator.comparing(node -> cluster.remotingOf(node).getPort()))
+            .sorted(Comparator.comparingInt(node -> cluster.remotingOf(node).getPort()))
             .toList();
     RealNode isolated = brokers.get(0);
     cluster.network().isolate(Party.node(isolated.nodeId()), cluster.parties());

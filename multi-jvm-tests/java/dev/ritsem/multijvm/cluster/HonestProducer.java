@@ -39,7 +39,7 @@ final class HonestProducer implements AutoCloseable {
     while (!isStopping) {
       long begin = System.nanoTime();
       try {
-        var unused = producer.send(new ProducerRecord<>(topic, new byte[100])).get();
+        var _ = producer.send(new ProducerRecord<>(topic, new byte[100])).get();
       } catch (ExecutionException e) {
         failure = e;
       } catch (InterruptedException e) {

@@ -111,9 +111,9 @@ class ApacheKafkaDifferenceIT {
             () -> {
               Scenario first = ScenarioWriter.write(0, "s0" + tries.size() + "-", List.of());
               tries.add(duel.play(first, ANSWER_LIMIT));
-              return tries.get(tries.size() - 1).isEqual();
+              return tries.getLast().isEqual();
             },
-            () -> tries.isEmpty() ? "" : tries.get(tries.size() - 1).toString());
+            () -> tries.isEmpty() ? "" : tries.getLast().toString());
   }
 
   @Test

@@ -51,7 +51,7 @@ class LargeStateIT {
 
     /** Takes the bootstrap servers and the state directory. */
     public static void main(String[] arguments) {
-      var unused =
+      var _ =
           StatefulApplication.start(
               StateSettings.create("large")
                   .withBootstrapServers(arguments[0])

@@ -137,7 +137,7 @@ class TransactionToolsIT {
     List<String> states = new ArrayList<>();
     for (String line : dump.lines().filter(one -> one.contains("\"dump-id\"")).toList()) {
       String state = value(status, line) + " in " + value(epoch, line);
-      if (states.isEmpty() || !states.get(states.size() - 1).equals(state)) {
+      if (states.isEmpty() || !states.getLast().equals(state)) {
         states.add(state);
       }
     }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -21,7 +20,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +168,7 @@ final class Worker implements AutoCloseable {
       for (ConsumerRecord<byte[], byte[]> record : records) {
         for (ProducerRecord<byte[], byte[]> written : plan.work().apply(record)) {
           // The commit shows whether the group exists.
-          Future<RecordMetadata> unused = producer.send(written);
+          var _ = producer.send(written);
         }
       }
       producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());

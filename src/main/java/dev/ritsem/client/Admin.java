@@ -591,6 +591,6 @@ public final class Admin implements AutoCloseable {
   /** Like {@link #closeAsync}, without waiting. */
   @Override
   public void close() {
-    var unused = closeAsync();
+    var _ = closeAsync();
   }
 }

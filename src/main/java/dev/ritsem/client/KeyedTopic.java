@@ -244,6 +244,6 @@ public final class KeyedTopic<K, V> implements AutoCloseable {
   /** Like {@link #closeAsync}, without waiting. */
   @Override
   public void close() {
-    var unused = closeAsync();
+    var _ = closeAsync();
   }
 }

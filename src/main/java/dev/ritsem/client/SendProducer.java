@@ -180,6 +180,6 @@ public final class SendProducer<K, V> implements AutoCloseable {
   /** Like {@link #closeAsync}, without waiting. */
   @Override
   public void close() {
-    var unused = closeAsync();
+    var _ = closeAsync();
   }
 }

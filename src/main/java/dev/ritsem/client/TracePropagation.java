@@ -29,15 +29,12 @@ final class TracePropagation {
   }
 
   private static @Nullable TraceContext contextOf(@Nullable Object passThrough) {
-    if (passThrough instanceof TraceContext.Carrier carrier) {
-      return carrier.trace();
-    } else if (passThrough instanceof CommittablePart part) {
-      return contextOf(part.whole());
-    } else if (passThrough instanceof CommittableMessage<?, ?> message) {
-      return contextOf(message.record());
-    } else if (passThrough instanceof ConsumerRecord<?, ?> record) {
-      return TraceContext.of(record.headers());
-    }
-    return null;
+    return switch (passThrough) {
+      case TraceContext.Carrier carrier -> carrier.trace();
+      case CommittablePart part -> contextOf(part.whole());
+      case CommittableMessage<?, ?> message -> contextOf(message.record());
+      case ConsumerRecord<?, ?> record -> TraceContext.of(record.headers());
+      case null, default -> null;
+    };
   }
 }

@@ -189,7 +189,7 @@ class ConnectionFailuresTest {
                 Subscriptions.assignmentWithOffset(new TopicPartition("t", 1), 0))
             .to(
                 Sink.foreach(partition -> {
-                  var unused =
+                  var _ =
                       fetched
                           .thenCompose(done ->
                               partition

@@ -421,7 +421,7 @@ class ConsumerControlTest {
             .toMat(Sink.ignore(), Keep.left())
             .run(cluster.system());
     Collection<ConnectionEvent> heard = new ConcurrentLinkedQueue<>();
-    var unused = connections.source().runForeach(heard::add, cluster.system());
+    var _ = connections.source().runForeach(heard::add, cluster.system());
 
     await(() -> heard.stream().anyMatch(event -> event.kind() == ConnectionEvent.Kind.CONNECTED));
     await(() -> !connections.connected().isEmpty());

@@ -90,7 +90,7 @@ class GroupConsumerSimulationTest {
     Worker slow = run.workers.get(0);
     run.until(() -> slow.core.isResolved());
     run.until(() -> takeOneThatMoves(slow));
-    DeliveredRecord late = slow.inHand.get(slow.inHand.size() - 1);
+    DeliveredRecord late = slow.inHand.getLast();
     run.join();
     long joinedMs = run.cluster.nowMs();
 
@@ -108,7 +108,7 @@ class GroupConsumerSimulationTest {
   private static boolean takeOneThatMoves(Worker worker) {
     Run.takeInHand(worker);
     return !worker.inHand.isEmpty()
-        && worker.inHand.get(worker.inHand.size() - 1).from().partition().partition() % 2 == 1;
+        && worker.inHand.getLast().from().partition().partition() % 2 == 1;
   }
 
   /** A member with its records in process. */

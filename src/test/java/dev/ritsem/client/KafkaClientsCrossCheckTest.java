@@ -86,7 +86,7 @@ class KafkaClientsCrossCheckTest {
         new KafkaProducer<>(
             kafkaProperties(compression), new StringSerializer(), new StringSerializer())) {
       for (int i = 0; i < RECORDS; i++) {
-        var unused = producer.send(new ProducerRecord<>(theirs, "k" + i, "v" + i));
+        var _ = producer.send(new ProducerRecord<>(theirs, "k" + i, "v" + i));
       }
     }
     get(

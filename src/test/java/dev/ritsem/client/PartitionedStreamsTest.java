@@ -395,7 +395,7 @@ class PartitionedStreamsTest {
     String topic = cluster.createTopic(way, 1);
     cluster.produceEach(way, topic, 1, 10, "");
     CompletableFuture<String> heard = new CompletableFuture<>();
-    var unused =
+    var _ =
         Consumer.plainPartitionedSource(
                 ConsumerSettings.create(new StringDeserializer(), new IntegerDeserializer())
                     .withConnector(cluster.connector(way)),

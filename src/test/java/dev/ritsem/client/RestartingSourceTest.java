@@ -118,7 +118,7 @@ class RestartingSourceTest {
     get(failed);
 
     await(() -> {
-      var unused = running.first().stop();
+      var _ = running.first().stop();
       return running.second().toCompletableFuture().isDone();
     });
     get(running.first().isShutdown());

@@ -224,7 +224,7 @@ class ShareStreamsTest {
         }
         boolean isEmpty =
             answer instanceof ShareFetchResponseData fetch && SimulatedShareGroup.isEmpty(fetch);
-        var unused =
+        var _ =
             thread.schedule(
                 () -> reply.accept(answer), isEmpty ? EMPTY_WAIT_MS : 0, TimeUnit.MILLISECONDS);
       });

@@ -66,7 +66,7 @@ final class SimulatedCluster {
   final List<BrokerAddress> brokers = new ArrayList<>();
   final Map<TopicPartition, SimulatedPartition> partitions =
       new TreeMap<>(
-          Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+          Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
   final Map<String, Uuid> topicIds = new HashMap<>();
   private final PriorityQueue<Event> events =
       new PriorityQueue<>(Comparator.comparingLong(Event::atMs).thenComparingLong(Event::order));

@@ -142,7 +142,7 @@ class ProjectionGuideTest {
       producer.abortTransaction();
       producer.beginTransaction();
       for (int i = from; i < to; i++) {
-        var unused = producer.send(new ProducerRecord<>(topic, i % 2, "key", "" + i));
+        var _ = producer.send(new ProducerRecord<>(topic, i % 2, "key", "" + i));
       }
       producer.commitTransaction();
     }

@@ -101,7 +101,7 @@ class ClusteredNodesTest {
     createTopic();
     try (KafkaProducer<String, String> producer = producer()) {
       List<Future<RecordMetadata>> sent = new ArrayList<>(send(producer, 0, 300));
-      sent.get(sent.size() - 1).get(LIMIT_S, TimeUnit.SECONDS);
+      sent.getLast().get(LIMIT_S, TimeUnit.SECONDS);
 
       CompletableFuture<?> stopping = Background.run(() -> stop(2));
       sent.addAll(send(producer, 300, 600));

@@ -143,8 +143,7 @@ class ClusteredTransactionsTest {
     producer.beginTransaction();
     try {
       for (int partition = 0; partition < PARTITIONS; partition++) {
-        var unused =
-            producer.send(new ProducerRecord<>(topic, partition, "k", values.get(partition)));
+        var _ = producer.send(new ProducerRecord<>(topic, partition, "k", values.get(partition)));
       }
       producer.flush();
       producer.sendOffsetsToTransaction(

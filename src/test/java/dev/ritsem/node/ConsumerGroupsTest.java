@@ -370,7 +370,7 @@ class ConsumerGroupsTest {
             new StringSerializer(),
             new StringSerializer())) {
       for (int i = from; i < to; i++) {
-        var unused = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, "k" + i, "v" + i));
+        var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, "k" + i, "v" + i));
       }
     }
   }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -137,7 +136,7 @@ class ShareGroupFailoverTest {
         new KafkaProducer<>(
             Map.of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer())) {
       for (int value = from; value < to; value++) {
-        Future<?> unused = producer.send(new ProducerRecord<>(topic, String.valueOf(value)));
+        var _ = producer.send(new ProducerRecord<>(topic, String.valueOf(value)));
         if (value % 50 == 0) {
           producer.flush();
         }

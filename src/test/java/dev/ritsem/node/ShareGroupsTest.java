@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -134,7 +133,7 @@ class ShareGroupsTest {
             new StringSerializer(),
             new StringSerializer())) {
       for (int value = 0; value < 100; value++) {
-        Future<?> unused =
+        var _ =
             producer.send(new ProducerRecord<>(topic, "key" + value % 5, String.valueOf(value)));
       }
     }
@@ -357,7 +356,7 @@ class ShareGroupsTest {
       producer.initTransactions();
       for (int i = 0; i < 10; i++) {
         producer.beginTransaction();
-        Future<?> unused = producer.send(new ProducerRecord<>(topic, String.valueOf(i)));
+        var _ = producer.send(new ProducerRecord<>(topic, String.valueOf(i)));
         if (i % 2 == 0) {
           producer.commitTransaction();
         } else {
@@ -366,7 +365,7 @@ class ShareGroupsTest {
         }
       }
       producer.beginTransaction();
-      Future<?> unused = producer.send(new ProducerRecord<>(topic, "10"));
+      var _ = producer.send(new ProducerRecord<>(topic, "10"));
       producer.flush();
       try (KafkaShareConsumer<String, String> consumer = consumer("payers", Map.of())) {
         consumer.subscribe(List.of(topic));
@@ -525,7 +524,7 @@ class ShareGroupsTest {
             new StringSerializer(),
             new StringSerializer())) {
       for (int value = from; value < to; value++) {
-        Future<?> unused = producer.send(new ProducerRecord<>(topic, String.valueOf(value)));
+        var _ = producer.send(new ProducerRecord<>(topic, String.valueOf(value)));
       }
       producer.flush();
     }

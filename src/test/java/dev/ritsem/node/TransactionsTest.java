@@ -300,7 +300,7 @@ class TransactionsTest {
 
   private static void send(
       KafkaProducer<String, String> producer, String topic, int partition, String value) {
-    var unused = producer.send(new ProducerRecord<>(topic, partition, "k", value));
+    var _ = producer.send(new ProducerRecord<>(topic, partition, "k", value));
   }
 
   private static List<String> read(String topic, String isolation, int atLeast) throws Exception {

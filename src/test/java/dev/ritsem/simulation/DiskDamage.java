@@ -75,8 +75,7 @@ final class DiskDamage {
     if (files.isEmpty()) {
       return false;
     }
-    Path file =
-        random.nextInt(100) < aim.percentNewest() ? files.get(files.size() - 1) : any(files);
+    Path file = random.nextInt(100) < aim.percentNewest() ? files.getLast() : any(files);
     Change change = draw(fault, victim, file);
     if (change == null) {
       return false;
@@ -245,7 +244,7 @@ final class DiskDamage {
     if (all == null) {
       return null;
     }
-    return random.nextInt(3) == 0 ? all.get(all.size() - 1) : any(all);
+    return random.nextInt(3) == 0 ? all.getLast() : any(all);
   }
 
   /** Often one with the same format, whose bytes look valid. */

@@ -49,7 +49,7 @@ final class Forgeries {
 
   /** The last damage does not happen after all. */
   void removeLast() {
-    all.remove(all.size() - 1);
+    all.removeLast();
   }
 
   boolean contains(Path file, int position, StoredBatch batch) {

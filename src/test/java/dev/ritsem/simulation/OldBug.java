@@ -103,7 +103,7 @@ enum OldBug {
       new SourceEdit(
           "broker.replication.journal.JournalRecovery",
           "read(segment);",
-          "isOpen = segment == segments.get(segments.size() - 1); read(segment);"),
+          "isOpen = segment == segments.getLast(); read(segment);"),
       new SourceEdit(
           "broker.replication.journal.JournalRecovery",
           "boolean isDamaged =",

@@ -56,7 +56,7 @@ class OldBugsTest {
         .as("the failures with %s in %d seeds", bug, SEEDS)
         .anyMatch(line -> line.startsWith(Search.FOUND));
     // The seed must pass without the bug.
-    bug.simulation().run(Long.parseLong(failures.get(failures.size() - 1).split(" ", -1)[3]));
+    bug.simulation().run(Long.parseLong(failures.getLast().split(" ", -1)[3]));
   }
 
   private static Map<Path, String> editedSources(OldBug bug) throws IOException {

@@ -1,7 +1,6 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.log.Log;
@@ -31,7 +30,6 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** An administrator who changes the cluster at random times, whatever else goes on. */
@@ -296,7 +294,7 @@ final class Operator {
       cluster.inBroker(
           broker,
           process -> {
-            var unused = process.replicas().verify(null, /* start= */ true);
+            var _ = process.replicas().verify(null, /* start= */ true);
           });
     }
   }
@@ -373,7 +371,7 @@ final class Operator {
               cluster.inBroker(
                   broker,
                   process -> {
-                    CompletionStage<ErrorCode> unused = process.replicas().move(partition, to);
+                    var _ = process.replicas().move(partition, to);
                   }));
     }
   }

@@ -313,7 +313,7 @@ final class PeerTraffic implements PeerLinks {
     public void send(long fetchId, FollowerFetchResponse answer) {
       if (answer.payload().sizeInBytes() > SOCKET_BUFFER_BYTES) {
         isFull = true;
-        Waiter unused = after(process.cluster().random().nextInt(FULL_MS_MAX), this::onDrained);
+        Waiter _ = after(process.cluster().random().nextInt(FULL_MS_MAX), this::onDrained);
       }
       try {
         other.frame(PeerBytes.answer(fetchId, answer));

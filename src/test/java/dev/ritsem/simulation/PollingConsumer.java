@@ -98,7 +98,7 @@ final class PollingConsumer {
     ByteBuffer records = fetched.records();
     int damagedAt = records.position() + batches.stream().mapToInt(StoredBatch::sizeInBytes).sum();
     if (damagedAt < records.limit()) {
-      long next = batches.isEmpty() ? from : batches.get(batches.size() - 1).nextOffset();
+      long next = batches.isEmpty() ? from : batches.getLast().nextOffset();
       observer.consumedDamage(
           client.partition(),
           next,
@@ -116,10 +116,8 @@ final class PollingConsumer {
       pollSoon();
     } else {
       readEpoch =
-          Math.max(
-              readEpoch,
-              Math.max(fetched.leaderEpoch(), batches.get(batches.size() - 1).leaderEpoch()));
-      offset = batches.get(batches.size() - 1).nextOffset();
+          Math.max(readEpoch, Math.max(fetched.leaderEpoch(), batches.getLast().leaderEpoch()));
+      offset = batches.getLast().nextOffset();
       batches.forEach(
           batch -> batch.records().forEach(record -> received.set((int) record.offset())));
       client.afterMs(settled ? 0 : client.random().nextInt(POLL_MS), this::poll);

@@ -151,6 +151,6 @@ final class SimulatedSocket implements FrameConnection.Receiver {
 
   /** The client closes the socket. */
   void close() {
-    boolean unused = channel.finishAndReleaseAll();
+    var _ = channel.finishAndReleaseAll();
   }
 }

@@ -219,7 +219,7 @@ final class SimulatedThreads extends Setup {
       return schedule(
           () -> {
             task.run();
-            ScheduledFuture<?> unused = scheduleWithFixedDelay(task, delay, delay, unit);
+            var _ = scheduleWithFixedDelay(task, delay, delay, unit);
           },
           first,
           unit);

@@ -59,7 +59,7 @@ class FollowerReadsTest {
             new ByteArraySerializer(),
             new ByteArraySerializer())) {
       for (int i = 0; i < RECORDS - 1; i++) {
-        var unused = producer.send(new ProducerRecord<>(topic, new byte[RECORD_BYTES]));
+        var _ = producer.send(new ProducerRecord<>(topic, new byte[RECORD_BYTES]));
       }
       producer.send(new ProducerRecord<>(topic, new byte[RECORD_BYTES])).get();
     }

@@ -279,7 +279,7 @@ public final class FairExecutor {
 
   private synchronized Place removeLast() {
     Place last = placesOfBusiest().last();
-    boolean unused = remove(last);
+    var _ = remove(last);
     return last;
   }
 

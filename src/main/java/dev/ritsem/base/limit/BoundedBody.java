@@ -33,7 +33,7 @@ public final class BoundedBody implements BodySubscriber<BoundedBody> {
   /** A body that also has a time limit, because the JDK's timeout covers only the headers. */
   public BoundedBody(int bytesMax, Duration timeout) {
     this(bytesMax, new AtomicLong());
-    var unused = end.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = end.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

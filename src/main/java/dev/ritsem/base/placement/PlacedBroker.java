@@ -104,9 +104,9 @@ public final class PlacedBroker {
 
   /** Gives its index to the last replica. */
   void remove(int index) {
-    PlacedPartition last = partitions.get(partitions.size() - 1);
+    PlacedPartition last = partitions.getLast();
     partitions.set(index, last);
     last.setIndex(this, index);
-    partitions.remove(partitions.size() - 1);
+    partitions.removeLast();
   }
 }

@@ -29,7 +29,7 @@ public interface Timers {
   /** Timers for a program without an actor system. */
   static Timers of(ScheduledExecutorService executor) {
     return (delayMs, task) -> {
-      var unused = executor.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+      var _ = executor.schedule(task, delayMs, TimeUnit.MILLISECONDS);
     };
   }
 }

@@ -47,20 +47,16 @@ public final class TransactionEnds {
    *     KAFKA_STORAGE_ERROR the caller retries with the partition's current leader
    */
   public CompletionStage<ErrorCode> end(TopicPartition partition, TransactionEnd end) {
-    switch (partition.topic()) {
-      case SystemTopics.CONSUMER_OFFSETS -> {
-        return groups
-            .endTransaction(partition.partition(), end)
-            .exceptionally(fault -> ErrorCode.UNKNOWN_SERVER_ERROR)
-            .thenApply(TransactionEnds::transactionError);
-      }
-      case SystemTopics.TRANSACTION_STATE -> {
-        return CompletableFuture.completedFuture(ErrorCode.INVALID_TOPIC_EXCEPTION);
-      }
-      default -> {
-        return append(partition, end);
-      }
-    }
+    return switch (partition.topic()) {
+      case SystemTopics.CONSUMER_OFFSETS ->
+          groups
+              .endTransaction(partition.partition(), end)
+              .exceptionally(fault -> ErrorCode.UNKNOWN_SERVER_ERROR)
+              .thenApply(TransactionEnds::transactionError);
+      case SystemTopics.TRANSACTION_STATE ->
+          CompletableFuture.completedFuture(ErrorCode.INVALID_TOPIC_EXCEPTION);
+      default -> append(partition, end);
+    };
   }
 
   /** Translates errors of a group coordinator into those of a partition leader. */

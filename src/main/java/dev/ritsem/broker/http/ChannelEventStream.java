@@ -71,23 +71,23 @@ final class ChannelEventStream implements EventStream {
   private void check() {
     boolean ready = channel.isWritable();
     if (!ready && !wasReady) {
-      var unused = channel.close();
+      var _ = channel.close();
       return;
     }
     wasReady = ready;
-    var unused = write(Unpooled.wrappedBuffer(COMMENT));
+    var _ = write(Unpooled.wrappedBuffer(COMMENT));
     run(this::checkLogin);
   }
 
   private void checkLogin() {
     if (!mayStay.getAsBoolean()) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 
   @Override
   public void send(String name, byte[] json) {
-    var unused =
+    var _ =
         write(
             Unpooled.wrappedBuffer(
                 ("event: " + name + "\ndata: ").getBytes(StandardCharsets.UTF_8),
@@ -143,7 +143,7 @@ final class ChannelEventStream implements EventStream {
       workers.execute(task);
     } catch (RejectedExecutionException e) {
       // The node is busy or stopping: the client connects again.
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 

@@ -178,7 +178,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private static void close(ChannelHandlerContext context) {
-    var unused = context.close();
+    var _ = context.close();
   }
 
   /** The connection has lost its memory, so it must not keep an unread response any longer. */
@@ -631,26 +631,29 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       @Nullable HttpReply reply,
       @Nullable Throwable failure,
       HttpCredentials visitor) {
-    if (reply instanceof Document document) {
-      send(context, responder, document);
-    } else if (reply instanceof HttpReply.LongText text) {
-      long held = Math.min(text.heldBytes(), parts.bodies().limit() / LONG_TEXT_PART);
-      response = claim(context, LONG_TEXT_BYTES + held);
-      responder.send(text);
-    } else if (reply instanceof HttpReply.Dialogue parted) {
-      dialogue = new StreamedExchange(context, responder, parted, responseTasks, claim(context, 0));
-      dialogue.begin(() -> parts.users().mayStay(visitor));
-    } else if (reply instanceof HttpReply.Events events) {
-      stream(context, responder, events, visitor);
-    } else {
-      Throwable cause = failure == null ? new IllegalStateException("no reply") : failure;
-      HttpException fault = HttpException.logged(cause);
-      if (fault.status() == HttpException.UNAUTHORIZED) {
-        Document question = parts.users().question(fault, visitor);
-        ChannelTimer.start(
-            context.channel(), parts.users().delayMs(visitor), () -> responder.send(question));
-      } else {
-        send(context, responder, fault.document());
+    switch (reply) {
+      case Document document -> send(context, responder, document);
+      case HttpReply.LongText text -> {
+        long held = Math.min(text.heldBytes(), parts.bodies().limit() / LONG_TEXT_PART);
+        response = claim(context, LONG_TEXT_BYTES + held);
+        responder.send(text);
+      }
+      case HttpReply.Dialogue parted -> {
+        dialogue =
+            new StreamedExchange(context, responder, parted, responseTasks, claim(context, 0));
+        dialogue.begin(() -> parts.users().mayStay(visitor));
+      }
+      case HttpReply.Events events -> stream(context, responder, events, visitor);
+      case null, default -> {
+        Throwable cause = failure == null ? new IllegalStateException("no reply") : failure;
+        HttpException fault = HttpException.logged(cause);
+        if (fault.status() == HttpException.UNAUTHORIZED) {
+          Document question = parts.users().question(fault, visitor);
+          ChannelTimer.start(
+              context.channel(), parts.users().delayMs(visitor), () -> responder.send(question));
+        } else {
+          send(context, responder, fault.document());
+        }
       }
     }
   }
@@ -688,7 +691,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     busy = false;
     expectWithin(context, REQUEST_MS_MAX);
     // Only after the loop has read its other sockets: the next request may have arrived already.
-    var unused = context.executor().schedule(() -> readNext(context), 0, TimeUnit.NANOSECONDS);
+    var _ = context.executor().schedule(() -> readNext(context), 0, TimeUnit.NANOSECONDS);
   }
 
   private void readNext(ChannelHandlerContext context) {

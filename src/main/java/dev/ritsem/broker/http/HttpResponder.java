@@ -119,7 +119,7 @@ final class HttpResponder {
   void askForBody() {
     if (awaitsContinue) {
       awaitsContinue = false;
-      var unused =
+      var _ =
           context.writeAndFlush(
               new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
     }
@@ -183,7 +183,7 @@ final class HttpResponder {
     setHeaders(response, type);
     response.headers().set(HttpHeaderNames.CACHE_CONTROL, caching);
     HttpUtil.setTransferEncodingChunked(response, knowsChunks);
-    var unused = context.writeAndFlush(response);
+    var _ = context.writeAndFlush(response);
   }
 
   private void setHeaders(HttpResponse response, String type) {

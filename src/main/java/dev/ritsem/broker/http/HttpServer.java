@@ -211,7 +211,7 @@ public final class HttpServer {
       return Optional.empty();
     }
     if (login.encrypts()) {
-      var unused =
+      var _ =
           loop.scheduleWithFixedDelay(
               PeriodicTask.of("reload the HTTP keys", login::reloadKeys),
               KEY_CHECK_MS,

@@ -81,7 +81,7 @@ final class HttpTurns extends ChannelDuplexHandler {
     }
     if (writeTurn == null) {
       count(() -> {
-        var unused = context.write(part, promise);
+        var _ = context.write(part, promise);
       });
     } else {
       writes.add(part, promise);
@@ -91,7 +91,7 @@ final class HttpTurns extends ChannelDuplexHandler {
   private void writeWaiting(ChannelHandlerContext context) {
     while (!writes.isEmpty()) {
       Object part = ReferenceCountUtil.retain(writes.current());
-      var unused = context.write(part, writes.remove());
+      var _ = context.write(part, writes.remove());
     }
     writeTurn = null;
     context.flush();
@@ -105,12 +105,12 @@ final class HttpTurns extends ChannelDuplexHandler {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     if (requestTurn != null) {
-      boolean unused = requestTurn.leave();
+      var _ = requestTurn.leave();
       ReferenceCountUtil.release(waiting);
       waiting = null;
     }
     if (writeTurn != null) {
-      boolean unused = writeTurn.leave();
+      var _ = writeTurn.leave();
       writeTurn = null;
       writes.removeAndFailAll(new ClosedChannelException());
     }

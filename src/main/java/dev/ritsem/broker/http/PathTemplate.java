@@ -39,8 +39,8 @@ record PathTemplate(String text, List<Part> parts) implements Comparable<PathTem
   /** The parts of a path as it was sent; a slash at the end means nothing. */
   static List<String> split(String path) {
     List<String> parts = new ArrayList<>(List.of(path.substring(1).split("/", -1)));
-    if (parts.get(parts.size() - 1).isEmpty()) {
-      parts.remove(parts.size() - 1);
+    if (parts.getLast().isEmpty()) {
+      parts.removeLast();
     }
     return parts;
   }
@@ -67,7 +67,7 @@ record PathTemplate(String text, List<Part> parts) implements Comparable<PathTem
 
   /** How many parts stand for one part of a path each. */
   private int fixedParts() {
-    boolean isOpen = !parts.isEmpty() && parts.get(parts.size() - 1).kind() == Kind.REST;
+    boolean isOpen = !parts.isEmpty() && parts.getLast().kind() == Kind.REST;
     return isOpen ? parts.size() - 1 : parts.size();
   }
 

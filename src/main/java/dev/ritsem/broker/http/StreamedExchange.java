@@ -82,7 +82,7 @@ final class StreamedExchange {
         (stays, failure) -> {
           if (!Boolean.TRUE.equals(stays)) {
             log.debug("Closing a stream whose login was not confirmed", failure);
-            var unused = context.close();
+            var _ = context.close();
           }
         });
   }
@@ -112,7 +112,7 @@ final class StreamedExchange {
   private void send(boolean isLast, int bytes, @Nullable PartReply reply) {
     if (reply == null) {
       // The status is sent already.
-      var unused = context.close();
+      var _ = context.close();
       return;
     }
     int unsentBytes = reply.response().remaining();

@@ -98,7 +98,7 @@ final class TlsOrRedirect extends ByteToMessageDecoder {
         connections.isLoggingIn(context.channel());
         context.pipeline().remove(this);
       }
-      var unused = context.write(bytes, promise);
+      var _ = context.write(bytes, promise);
     }
   }
 

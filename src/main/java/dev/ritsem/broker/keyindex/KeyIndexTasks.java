@@ -134,7 +134,7 @@ final class KeyIndexTasks {
   void maintainIfDue() {
     if (!maintaining && index.isDue()) {
       maintaining = true;
-      var unused = submit(due -> maintain());
+      var _ = submit(due -> maintain());
     }
   }
 

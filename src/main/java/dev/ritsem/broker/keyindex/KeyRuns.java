@@ -87,7 +87,7 @@ public final class KeyRuns {
 
   /** The end of the entries that are in files. */
   public long runsEndOffset() {
-    return runs.isEmpty() ? 0 : runs.get(runs.size() - 1).toOffset();
+    return runs.isEmpty() ? 0 : runs.getLast().toOffset();
   }
 
   /** The number of runs, plus one for the tail. A search for a key may have to visit all. */

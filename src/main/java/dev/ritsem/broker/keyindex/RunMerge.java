@@ -29,7 +29,7 @@ final class RunMerge {
   private record Head(KeyEntry entry, int input) {}
 
   RunMerge(Disk disk, Path directory, List<KeyRun> inputs) {
-    KeyRun last = inputs.get(inputs.size() - 1);
+    KeyRun last = inputs.getLast();
     this.disk = disk;
     this.inputs = List.copyOf(inputs);
     this.output = new KeyRun(inputs.get(0).fromOffset(), last.toOffset(), last.leaderEpoch());

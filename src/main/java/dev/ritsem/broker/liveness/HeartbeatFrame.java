@@ -108,7 +108,7 @@ public final class HeartbeatFrame {
 
   /** Checks that a voter's first frame is its welcome. */
   public static void readWelcome(ByteBuffer frame) {
-    byte unused =
+    byte _ =
         read(
             frame,
             "welcome",

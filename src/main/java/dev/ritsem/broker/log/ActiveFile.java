@@ -111,6 +111,6 @@ public final class ActiveFile {
 
   private static Segment activeOf(Log log) {
     List<Segment> segments = log.published().segments();
-    return segments.get(segments.size() - 1);
+    return segments.getLast();
   }
 }

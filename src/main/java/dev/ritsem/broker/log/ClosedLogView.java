@@ -96,7 +96,7 @@ record ClosedLogView(ClosedLog log, LeaderEpochs epochs, Supplier<CompletableFut
   }
 
   private WireException notOpen() {
-    CompletableFuture<Void> unused = whenOpen.get();
+    var _ = whenOpen.get();
     return new WireException(
         ErrorCode.NOT_LEADER_OR_FOLLOWER, "The log was idle and is being reopened");
   }

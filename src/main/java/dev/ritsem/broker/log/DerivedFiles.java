@@ -66,7 +66,7 @@ public final class DerivedFiles {
         || log.integrity().needsVerification()) {
       return false;
     }
-    Segment active = segments.get(segments.size() - 1);
+    Segment active = segments.getLast();
     if (hasDamagedIndex(active) && active.health().damage().isEmpty()) {
       replaceIndexesOf(active);
     }
@@ -128,7 +128,7 @@ public final class DerivedFiles {
   private void rebuildFiles(PublishedView view, int index) throws IOException {
     Segment segment = view.segments().get(index);
     if (index > 0) {
-      Path unused = snapshotAt(view, segment.baseOffset());
+      var _ = snapshotAt(view, segment.baseOffset());
     } else {
       restoreFirstSnapshot(view.history());
     }

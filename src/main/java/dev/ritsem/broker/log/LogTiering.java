@@ -160,7 +160,7 @@ public final class LogTiering {
    */
   public boolean rollIfActiveBefore(long offset) {
     List<Segment> segments = log.published().segments();
-    Segment active = segments.get(segments.size() - 1);
+    Segment active = segments.getLast();
     boolean isNeeded = active.baseOffset() < offset && active.sizeInBytes() > 0;
     if (isNeeded) {
       log.roll();

@@ -48,7 +48,7 @@ public record RemoteStart(long logStartOffset, long startOffset, ByteBuffer stat
         || epochs().entries().stream().anyMatch(entry -> entry.startOffset() > startOffset)) {
       throw damaged("it begins at offset %s, after its end".formatted(startOffset));
     }
-    int unused = producerCount();
+    var _ = producerCount();
   }
 
   LeaderEpochs epochs() {
@@ -73,7 +73,7 @@ public record RemoteStart(long logStartOffset, long startOffset, ByteBuffer stat
 
   private ByteBuffer snapshot() {
     ByteBuffer rest = state.duplicate();
-    LeaderEpochs unused = read(rest);
+    var _ = read(rest);
     return rest.slice();
   }
 

@@ -77,7 +77,7 @@ final class SegmentChain {
   }
 
   Segment active() {
-    return segments.get(segments.size() - 1);
+    return segments.getLast();
   }
 
   /**

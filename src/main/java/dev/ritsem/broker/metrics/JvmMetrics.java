@@ -61,10 +61,10 @@ final class JvmMetrics {
   private static MetricTable<RuntimeMXBean> process() {
     MetricTable<RuntimeMXBean> table = MetricTable.ofOne(ManagementFactory.getRuntimeMXBean());
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    gauge(table, "jvm", "threads", "current", unused -> threads.getThreadCount());
-    gauge(table, "jvm", "threads", "daemon", unused -> threads.getDaemonThreadCount());
-    gauge(table, "jvm", "threads", "peak", unused -> threads.getPeakThreadCount());
-    gauge(table, "jvm", "threads", "deadlocked", unused -> deadlocked(threads));
+    gauge(table, "jvm", "threads", "current", _ -> threads.getThreadCount());
+    gauge(table, "jvm", "threads", "daemon", _ -> threads.getDaemonThreadCount());
+    gauge(table, "jvm", "threads", "peak", _ -> threads.getPeakThreadCount());
+    gauge(table, "jvm", "threads", "deadlocked", _ -> deadlocked(threads));
     gauge(
         table,
         "process",
@@ -76,9 +76,9 @@ final class JvmMetrics {
       table.add(
           name("process", "cpu", "seconds_total"),
           Kind.COUNT,
-          unused -> seconds(system.getProcessCpuTime(), TimeUnit.NANOSECONDS));
-      gauge(table, "process", "open", "fds", unused -> system.getOpenFileDescriptorCount());
-      gauge(table, "process", "max", "fds", unused -> system.getMaxFileDescriptorCount());
+          _ -> seconds(system.getProcessCpuTime(), TimeUnit.NANOSECONDS));
+      gauge(table, "process", "open", "fds", _ -> system.getOpenFileDescriptorCount());
+      gauge(table, "process", "max", "fds", _ -> system.getMaxFileDescriptorCount());
     }
     return table;
   }

@@ -68,7 +68,7 @@ public final class RegisteredSchemas implements TopicSchemas {
     long now = clock.nanoTime();
     if (now - sinceNanos > FRESH_NANOS && known.replace(use, sinceNanos, now)) {
       // The request does not wait for the refresh.
-      var unused = find(payloads, Set.of(schema), client.detached(), payer);
+      var _ = find(payloads, Set.of(schema), client.detached(), payer);
     }
     return "";
   }

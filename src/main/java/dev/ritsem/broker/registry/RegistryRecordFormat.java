@@ -99,31 +99,17 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
   }
 
   private static byte[] keyOf(RegistryEvent event) {
-    if (event instanceof SchemaStored stored) {
-      return schemaKey(stored.schema().subject(), stored.schema().version());
-    }
-    if (event instanceof SchemaRemoved removed) {
-      return schemaKey(removed.subject(), removed.version());
-    }
-    if (event instanceof SubjectDeleted deleted) {
-      return deletionKey(deleted.subject());
-    }
-    if (event instanceof SubjectRemoved removed) {
-      return deletionKey(removed.subject());
-    }
-    if (event instanceof SubjectCleared cleared) {
-      return bytes(key("CLEAR_SUBJECT", cleared.subject()).put("magic", 0));
-    }
-    if (event instanceof SettingStored stored) {
-      return settingKey(stored.kind(), stored.subject());
-    }
-    if (event instanceof SettingRemoved removed) {
-      return settingKey(removed.kind(), removed.subject());
-    }
-    if (event instanceof Respelled respelled) {
-      return respelled.key().getBytes(StandardCharsets.UTF_8);
-    }
-    return bytes(object().put("keytype", "NOOP").put("magic", 0));
+    return switch (event) {
+      case SchemaStored stored -> schemaKey(stored.schema().subject(), stored.schema().version());
+      case SchemaRemoved removed -> schemaKey(removed.subject(), removed.version());
+      case SubjectDeleted deleted -> deletionKey(deleted.subject());
+      case SubjectRemoved removed -> deletionKey(removed.subject());
+      case SubjectCleared cleared -> bytes(key("CLEAR_SUBJECT", cleared.subject()).put("magic", 0));
+      case SettingStored stored -> settingKey(stored.kind(), stored.subject());
+      case SettingRemoved removed -> settingKey(removed.kind(), removed.subject());
+      case Respelled respelled -> respelled.key().getBytes(StandardCharsets.UTF_8);
+      default -> bytes(object().put("keytype", "NOOP").put("magic", 0));
+    };
   }
 
   private static byte[] schemaKey(String subject, int version) {
@@ -148,32 +134,27 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
   }
 
   private static byte @Nullable [] valueOf(RegistryEvent event) {
-    if (event instanceof SchemaStored stored) {
-      return bytes(schema(stored.schema()));
-    }
-    if (event instanceof SubjectDeleted deleted) {
-      return bytes(object().put(SUBJECT, deleted.subject()).put(VERSION, deleted.lastVersion()));
-    }
-    if (event instanceof SubjectCleared cleared) {
-      return bytes(object().put(SUBJECT, cleared.subject()));
-    }
-    if (event instanceof SettingStored stored) {
-      ObjectNode value = object();
-      if (!stored.subject().isEmpty()) {
-        value.put(SUBJECT, stored.subject());
+    return switch (event) {
+      case SchemaStored stored -> bytes(schema(stored.schema()));
+      case SubjectDeleted deleted ->
+          bytes(object().put(SUBJECT, deleted.subject()).put(VERSION, deleted.lastVersion()));
+      case SubjectCleared cleared -> bytes(object().put(SUBJECT, cleared.subject()));
+      case SettingStored stored -> {
+        ObjectNode value = object();
+        if (!stored.subject().isEmpty()) {
+          value.put(SUBJECT, stored.subject());
+        }
+        stored.fields().forEach((name, field) -> field.putInto(value, name));
+        yield bytes(value);
       }
-      stored.fields().forEach((name, field) -> field.putInto(value, name));
-      return bytes(value);
-    }
-    if (event instanceof Respelled respelled) {
-      return valueOf(respelled.event());
-    }
-    if (event instanceof IdsUsed used) {
-      ObjectNode value = object();
-      used.lastIds().forEach(value.putObject(LAST_IDS)::put);
-      return bytes(value);
-    }
-    return null;
+      case Respelled respelled -> valueOf(respelled.event());
+      case IdsUsed used -> {
+        ObjectNode value = object();
+        used.lastIds().forEach(value.putObject(LAST_IDS)::put);
+        yield bytes(value);
+      }
+      default -> null;
+    };
   }
 
   private static ObjectNode schema(SchemaVersion version) {

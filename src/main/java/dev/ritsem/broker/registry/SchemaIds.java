@@ -22,7 +22,7 @@ record SchemaIds(
   /** Several ids can have the same content, if they come from another registry. */
   record GuidAndId(UUID guid, int id) implements Comparable<GuidAndId> {
     private static final Comparator<GuidAndId> ORDER =
-        Comparator.comparing(GuidAndId::guid).thenComparing(GuidAndId::id);
+        Comparator.comparing(GuidAndId::guid).thenComparingInt(GuidAndId::id);
 
     @Override
     public int compareTo(GuidAndId other) {

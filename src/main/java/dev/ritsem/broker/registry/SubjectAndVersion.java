@@ -9,7 +9,7 @@ import java.util.Comparator;
  */
 record SubjectAndVersion(String subject, int version) implements Comparable<SubjectAndVersion> {
   private static final Comparator<SubjectAndVersion> ORDER =
-      Comparator.comparing(SubjectAndVersion::subject).thenComparing(SubjectAndVersion::version);
+      Comparator.comparing(SubjectAndVersion::subject).thenComparingInt(SubjectAndVersion::version);
 
   @Override
   public int compareTo(SubjectAndVersion other) {

@@ -55,7 +55,7 @@ public record PartitionView(
     boolean mayBeStarting =
         role == Role.OFFLINE && offlineReason == ErrorCode.NOT_LEADER_OR_FOLLOWER;
     if (!mayBeStarting) {
-      LogView unused = leaderLog(PartitionRead.NO_EPOCH);
+      var _ = leaderLog(PartitionRead.NO_EPOCH);
     }
   }
 

@@ -86,7 +86,7 @@ final class ProviderKeys implements CloseableVerificationKeyResolver {
             log.warn("The key set cannot be fetched from {}; the known keys remain", url, e);
           }
         };
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             PeriodicTask.of("refresh the OAuth key set", this::requestRefresh),
             intervalMs,
@@ -131,14 +131,14 @@ final class ProviderKeys implements CloseableVerificationKeyResolver {
 
   private void refresh() {
     PeriodicTask.of("fetch the OAuth key set", update).run();
-    var unused = thread.schedule(this::endPause, PAUSE_MS, TimeUnit.MILLISECONDS);
+    var _ = thread.schedule(this::endPause, PAUSE_MS, TimeUnit.MILLISECONDS);
   }
 
   private void endPause() {
     if (refreshes.decrementAndGet() > 0) {
       refresh();
     } else {
-      var unused = thread.schedule(() -> lastMissed.set(null), MISSED_MS, TimeUnit.MILLISECONDS);
+      var _ = thread.schedule(() -> lastMissed.set(null), MISSED_MS, TimeUnit.MILLISECONDS);
     }
   }
 

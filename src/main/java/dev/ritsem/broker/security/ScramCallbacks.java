@@ -31,22 +31,23 @@ final class ScramCallbacks implements AuthenticateCallbackHandler {
   public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
     String user = "";
     for (Callback callback : callbacks) {
-      if (callback instanceof NameCallback name) {
-        user = name.getDefaultName();
-      } else if (callback instanceof DelegationTokenCredentialCallback wanted) {
-        ScramCredentials.TokenCredential found = credentials.findToken(user, mechanism);
-        if (found != null) {
-          wanted.tokenOwner(found.owner());
-          wanted.tokenExpiryTimestamp(found.expiryMs());
-          wanted.scramCredential(found.credential());
+      switch (callback) {
+        case NameCallback name -> user = name.getDefaultName();
+        case DelegationTokenCredentialCallback wanted -> {
+          ScramCredentials.TokenCredential found = credentials.findToken(user, mechanism);
+          if (found != null) {
+            wanted.tokenOwner(found.owner());
+            wanted.tokenExpiryTimestamp(found.expiryMs());
+            wanted.scramCredential(found.credential());
+          }
         }
-      } else if (callback instanceof ScramCredentialCallback wanted) {
-        ScramCredential found = credentials.find(user, mechanism);
-        if (found != null) {
-          wanted.scramCredential(found);
+        case ScramCredentialCallback wanted -> {
+          ScramCredential found = credentials.find(user, mechanism);
+          if (found != null) {
+            wanted.scramCredential(found);
+          }
         }
-      } else {
-        throw new UnsupportedCallbackException(callback);
+        default -> throw new UnsupportedCallbackException(callback);
       }
     }
   }

@@ -181,10 +181,10 @@ final class ConnectionTurns {
   /** The connection is closed. */
   void leave() {
     if (requestTurn != null) {
-      boolean unused = requestTurn.leave();
+      var _ = requestTurn.leave();
     }
     if (responseTurn != null) {
-      boolean unused = responseTurn.leave();
+      var _ = responseTurn.leave();
     }
   }
 }

@@ -166,7 +166,7 @@ public final class ControllerPort {
     }
 
     private void close() {
-      ChannelFuture unused = channel.close();
+      var _ = channel.close();
     }
 
     @Override
@@ -239,7 +239,7 @@ public final class ControllerPort {
       Runnable end = () -> over.setSuccess(null);
       RemotingRelay.connect(channel, client, received, target, waitLimit)
           .addListener(dialled -> {
-            var unused = loops.aside().schedule(end, pauseMs, TimeUnit.MILLISECONDS);
+            var _ = loops.aside().schedule(end, pauseMs, TimeUnit.MILLISECONDS);
           });
       return over;
     }

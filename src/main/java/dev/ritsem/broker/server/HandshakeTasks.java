@@ -107,7 +107,7 @@ public final class HandshakeTasks extends ChannelDuplexHandler implements Execut
       });
     } catch (RejectedExecutionException stopped) {
       log.debug("Closing the connection from {}: the listener has stopped", client, stopped);
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 
@@ -178,7 +178,7 @@ public final class HandshakeTasks extends ChannelDuplexHandler implements Execut
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) throws Exception {
       if (isEngineBusy()) {
-        var unused = context.close(promise);
+        var _ = context.close(promise);
       } else {
         super.close(context, promise);
       }

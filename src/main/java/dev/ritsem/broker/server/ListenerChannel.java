@@ -181,7 +181,7 @@ final class ListenerChannel extends NioServerSocketChannel {
     socket.close();
     flooding.ended(client);
     if (resets++ == 0) {
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           eventLoop().schedule(() -> summarize(client), SUMMARY_SECONDS, TimeUnit.SECONDS);
     }
   }

@@ -86,33 +86,30 @@ public final class LocalUserCall implements Connection, Reply {
   }
 
   private long dataBytes() {
-    if (request instanceof ProduceRequestData produce) {
-      return produce.topicData().stream()
-          .flatMap(topic -> topic.partitionData().stream())
-          .mapToLong(partition -> WireRecords.bytesOf(partition.records()).remaining())
-          .sum();
-    }
-    if (request instanceof WriteShareGroupStateRequestData write) {
-      long batches =
-          write.topics().stream()
-              .flatMap(topic -> topic.partitions().stream())
-              .mapToLong(partition -> partition.stateBatches().size())
+    return switch (request) {
+      case ProduceRequestData produce ->
+          produce.topicData().stream()
+              .flatMap(topic -> topic.partitionData().stream())
+              .mapToLong(partition -> WireRecords.bytesOf(partition.records()).remaining())
               .sum();
-      return GROUP_ID_COPIES * HeapSize.of(write.groupId()) + STATE_BATCH_BYTES * batches;
-    }
-    if (request instanceof InitializeShareGroupStateRequestData initialize) {
-      return GROUP_ID_COPIES * HeapSize.of(initialize.groupId());
-    }
-    if (request instanceof ReadShareGroupStateRequestData read) {
-      return GROUP_ID_COPIES * HeapSize.of(read.groupId());
-    }
-    if (request instanceof ReadShareGroupStateSummaryRequestData summary) {
-      return GROUP_ID_COPIES * HeapSize.of(summary.groupId());
-    }
-    if (request instanceof DeleteShareGroupStateRequestData delete) {
-      return GROUP_ID_COPIES * HeapSize.of(delete.groupId());
-    }
-    return request instanceof EnvelopeRequestData envelope ? envelope.requestData().limit() : 0;
+      case WriteShareGroupStateRequestData write -> {
+        long batches =
+            write.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToLong(partition -> partition.stateBatches().size())
+                .sum();
+        yield GROUP_ID_COPIES * HeapSize.of(write.groupId()) + STATE_BATCH_BYTES * batches;
+      }
+      case InitializeShareGroupStateRequestData initialize ->
+          GROUP_ID_COPIES * HeapSize.of(initialize.groupId());
+      case ReadShareGroupStateRequestData read -> GROUP_ID_COPIES * HeapSize.of(read.groupId());
+      case ReadShareGroupStateSummaryRequestData summary ->
+          GROUP_ID_COPIES * HeapSize.of(summary.groupId());
+      case DeleteShareGroupStateRequestData delete ->
+          GROUP_ID_COPIES * HeapSize.of(delete.groupId());
+      default ->
+          request instanceof EnvelopeRequestData envelope ? envelope.requestData().limit() : 0;
+    };
   }
 
   @Override

@@ -94,7 +94,7 @@ public final class LongRounds {
       }
       if (nanosByAccount.isEmpty()) {
         // A scheduled task runs only after the loop has read its sockets.
-        var unused = loop.schedule(this::end, 0, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(this::end, 0, TimeUnit.NANOSECONDS);
       }
       if (nanosByAccount.merge(account, now - sinceNanos, Long::sum) > accountNanosMax) {
         culprits.add(account, now);

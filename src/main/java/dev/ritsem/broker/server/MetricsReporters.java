@@ -114,7 +114,7 @@ public final class MetricsReporters implements MetricsObserver {
 
   @Override
   public void added(MetricName name, Kind kind, Supplier<? extends Number> value) {
-    Gauge<Object> gauge = (unused, nowMs) -> value.get();
+    Gauge<Object> gauge = (_, nowMs) -> value.get();
     metrics.put(
         name,
         new KafkaMetric(

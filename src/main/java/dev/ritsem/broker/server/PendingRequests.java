@@ -75,7 +75,7 @@ final class PendingRequests {
 
   private void countObjects(long more) {
     if (orphans == null) {
-      boolean unused = memory.objects(more);
+      var _ = memory.objects(more);
     } else {
       orphans.add(more);
     }
@@ -124,7 +124,7 @@ final class PendingRequests {
   void answered(PendingRequest request) {
     if (oldestFirst.peekFirst() != request) {
       long bytes = request.waitForEarlier(fits);
-      boolean unused = memory.encoding(0);
+      var _ = memory.encoding(0);
       memory.waiting(bytes);
       memory.fileSlices(request.waitingFileSlices());
     }
@@ -135,7 +135,7 @@ final class PendingRequests {
     try {
       return request.write(response, sender, fits);
     } finally {
-      boolean unused = memory.encoding(0);
+      var _ = memory.encoding(0);
     }
   }
 
@@ -170,7 +170,7 @@ final class PendingRequests {
         oldest.leaves(clock.nanoTime());
         sender.accept(oldest);
         // Only now, because the response may share them. They are not among the orphans.
-        boolean unused = memory.objects(-oldest.objectBytes());
+        var _ = memory.objects(-oldest.objectBytes());
         oldest = oldestFirst.peekFirst();
       }
     } finally {

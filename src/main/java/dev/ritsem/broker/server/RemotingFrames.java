@@ -5,7 +5,6 @@ import dev.ritsem.wire.transport.ClientNetwork;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -141,7 +140,7 @@ final class RemotingFrames extends ChannelInboundHandlerAdapter {
   void close(String reason) {
     log.debug("Closing the connection from {} to the inter-node port: {}", client, reason);
     discard();
-    ChannelFuture unused = channel.close();
+    var _ = channel.close();
   }
 
   @Override

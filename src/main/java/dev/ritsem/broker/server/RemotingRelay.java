@@ -94,7 +94,7 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     log.debug("The connection with {} failed", context.channel().remoteAddress(), cause);
-    ChannelFuture unused = context.close();
+    var _ = context.close();
   }
 
   private static void closeWhenWritten(Channel channel) {

@@ -120,7 +120,7 @@ final class RemotingStream {
       endedLinks = 0;
       mayWarn = false;
       Runnable allow = () -> mayWarn = true;
-      var unused = loop.schedule(allow, WARNING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = loop.schedule(allow, WARNING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -132,7 +132,7 @@ final class RemotingStream {
           link = null;
           dialIfNeeded();
         };
-    var unused = loop.schedule(redial, REDIAL_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = loop.schedule(redial, REDIAL_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void pass() {
@@ -162,7 +162,7 @@ final class RemotingStream {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       log.debug("The link to remoting failed", cause);
-      ChannelFuture unused = context.close();
+      var _ = context.close();
     }
   }
 }

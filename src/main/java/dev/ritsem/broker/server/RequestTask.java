@@ -71,20 +71,23 @@ public final class RequestTask {
 
   /** Closes the connection of a request that has failed; its log line names the client. */
   static void failed(String request, Reply reply, Throwable fault) {
-    if (fault instanceof Error) {
-      // The trace of a deep recursion has a thousand lines, and a client can repeat it.
-      StackTraceElement[] trace = fault.getStackTrace();
-      reply.closeConnection(
-          "%s failed: %s%s".formatted(request, fault, trace.length == 0 ? "" : " at " + trace[0]));
-      HeapExhaustion.report(fault);
-    } else if (fault instanceof MalformedRequestException) {
-      reply.closeConnection("%s was rejected: %s".formatted(request, fault.getMessage()));
-    } else if (fault instanceof RejectedExecutionException
-        || fault instanceof CancellationException) {
-      reply.closeConnection("%s failed: its threads are busy or stopping".formatted(request));
-    } else {
-      log.error("{} failed", request, fault);
-      reply.closeConnection("%s failed: %s".formatted(request, fault));
+    switch (fault) {
+      case Error _ -> {
+        // The trace of a deep recursion has a thousand lines, and a client can repeat it.
+        StackTraceElement[] trace = fault.getStackTrace();
+        reply.closeConnection(
+            "%s failed: %s%s"
+                .formatted(request, fault, trace.length == 0 ? "" : " at " + trace[0]));
+        HeapExhaustion.report(fault);
+      }
+      case MalformedRequestException _ ->
+          reply.closeConnection("%s was rejected: %s".formatted(request, fault.getMessage()));
+      case RejectedExecutionException _, CancellationException _ ->
+          reply.closeConnection("%s failed: its threads are busy or stopping".formatted(request));
+      default -> {
+        log.error("{} failed", request, fault);
+        reply.closeConnection("%s failed: %s".formatted(request, fault));
+      }
     }
   }
 }

@@ -69,7 +69,7 @@ final class SecuredListeners implements AutoCloseable {
 
   private ScheduledExecutorService threads(Clock clock) {
     ScheduledExecutorService executor = IdleThreads.scheduled("ritsem-security", THREADS);
-    ScheduledFuture<?> unused =
+    ScheduledFuture<?> _ =
         executor.scheduleWithFixedDelay(
             PeriodicTask.of(
                 "reload the TLS keys",

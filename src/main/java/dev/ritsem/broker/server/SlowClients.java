@@ -107,7 +107,7 @@ public final class SlowClients {
     private void run(Runnable turn) {
       long rest = LoopShares.restNanos(turns.loop, account);
       if (rest > 0) {
-        var unused = turns.loop.schedule(() -> execute(turn), rest, TimeUnit.NANOSECONDS);
+        var _ = turns.loop.schedule(() -> execute(turn), rest, TimeUnit.NANOSECONDS);
         return;
       }
       hasNext = false;
@@ -149,13 +149,13 @@ public final class SlowClients {
     /** Unlike other tasks, a scheduled one runs only after the loop has read its sockets. */
     @Override
     public void execute(Runnable turn) {
-      var unused = loop.schedule(() -> run(turn), 0, TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(() -> run(turn), 0, TimeUnit.NANOSECONDS);
     }
 
     private void run(Runnable turn) {
       long start = clock.nanoTime();
       if (pausedUntil != null) {
-        var unused = loop.schedule(() -> run(turn), pausedUntil - start, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(() -> run(turn), pausedUntil - start, TimeUnit.NANOSECONDS);
         pausedUntil = null;
         return;
       }

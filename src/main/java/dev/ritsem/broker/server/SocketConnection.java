@@ -320,7 +320,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   /** An incomplete TLS record takes more, or less if it is negative. */
   void holdTlsRecord(long more) {
-    boolean unused = memory.objects(more);
+    var _ = memory.objects(more);
   }
 
   /** A pending request holds more objects. */
@@ -776,6 +776,6 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   /** Closes without waiting for responses. */
   void closeNow() {
-    ChannelFuture unused = channel.close();
+    var _ = channel.close();
   }
 }

@@ -52,10 +52,10 @@ final class SocketMetrics implements MetricsSource {
                 .gauge(
                     MetricName.of("kafka.network", "SocketServer", "Value")
                         .tagged("name", "NetworkProcessorAvgIdlePercent"),
-                    unused -> idle())
+                    _ -> idle())
                 // Requests are handled where they are read, so both are the same threads.
-                .add(handlerIdle("MeanRate"), Kind.GAUGE, unused -> idle())
-                .add(handlerIdle("OneMinuteRate"), Kind.GAUGE, unused -> idle()));
+                .add(handlerIdle("MeanRate"), Kind.GAUGE, _ -> idle())
+                .add(handlerIdle("OneMinuteRate"), Kind.GAUGE, _ -> idle()));
   }
 
   private static MetricName handlerIdle(String attribute) {

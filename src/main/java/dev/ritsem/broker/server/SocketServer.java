@@ -195,7 +195,7 @@ public final class SocketServer {
       acceptors.add(bound.channel());
       endpoints.add(endpoint(listener, (InetSocketAddress) bound.channel().localAddress()));
     }
-    ScheduledFuture<?> unused =
+    ScheduledFuture<?> _ =
         acceptors
             .get(0)
             .eventLoop()
@@ -382,7 +382,7 @@ public final class SocketServer {
     for (SocketConnection connection : connections) {
       ends.add(end(connection.closeFuture()));
       connection.eventLoop().execute(connection::closeWhenAnswered);
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           connection
               .eventLoop()
               .schedule(connection::closeNow, timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -402,7 +402,7 @@ public final class SocketServer {
   }
 
   private static void close(Channel channel) {
-    ChannelFuture unused = channel.close();
+    var _ = channel.close();
   }
 
   private static CompletableFuture<Void> end(ChannelFuture closing) {
@@ -565,7 +565,7 @@ public final class SocketServer {
               .map(listener -> acceptors.get(settings.listeners().indexOf(listener)))
               .toList();
       accepting.forEach(acceptor -> acceptor.config().setAutoRead(false));
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           timer.schedule(
               () -> accepting.forEach(acceptor -> acceptor.config().setAutoRead(true)),
               pauseMs,

@@ -78,7 +78,7 @@ public final class SocketTurns extends ChannelDuplexHandler {
     place = null;
     hasTurn = true;
     // A turn ends with the next round, or a client could save one on each of its connections.
-    var unused = context.executor().schedule(() -> hasTurn = false, 0, TimeUnit.NANOSECONDS);
+    var _ = context.executor().schedule(() -> hasTurn = false, 0, TimeUnit.NANOSECONDS);
     if (isAsked || context.channel().config().isAutoRead()) {
       isAsked = false;
       context.read();
@@ -105,7 +105,7 @@ public final class SocketTurns extends ChannelDuplexHandler {
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
     if (place != null) {
-      boolean unused = place.leave();
+      var _ = place.leave();
     }
   }
 }

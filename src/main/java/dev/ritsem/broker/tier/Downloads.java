@@ -125,7 +125,7 @@ final class Downloads {
                   .formatted(TierSettings.FETCH_MAX_BYTES_PER_SECOND)));
       return;
     }
-    var unused =
+    var _ =
         timer.schedule(
             () -> {
               delayed.decrementAndGet();

@@ -80,15 +80,14 @@ final class ObjectScan {
   private void addDamage(long upToOffset) {
     long from = offset;
     while (offset == upToOffset && from > lastGapFrom && !pieces.isEmpty()) {
-      from = pieces.remove(pieces.size() - 1).offsets().from();
+      from = pieces.removeLast().offsets().from();
     }
     damaged.add(from, upToOffset);
   }
 
   private void add(Found batch) {
     lastGapFrom = batch.baseOffset() > offset ? offset : lastGapFrom;
-    Piece last =
-        pieces.isEmpty() || batch.position() != position ? null : pieces.get(pieces.size() - 1);
+    Piece last = pieces.isEmpty() || batch.position() != position ? null : pieces.getLast();
     if (last != null && batch.end() - last.position() <= RemoteBatchCache.PART_BYTES) {
       pieces.set(
           pieces.size() - 1,

@@ -119,7 +119,7 @@ final class RemoteIndexes {
   /** Has {@link #lastBatchUpTo} know the segment, if the storage can read its index. */
   void readAhead(RemoteLogSegmentMetadata segment) {
     try {
-      ByteBuffer unused = index(segment, IndexType.OFFSET);
+      var _ = index(segment, IndexType.OFFSET);
     } catch (IOException | RemoteStorageException e) {
       logger.debug(
           "{}: cannot read the offset index; reading the segment sequentially",
@@ -397,7 +397,7 @@ final class RemoteIndexes {
         throw new DamagedIndexException(segment, type, e);
       }
       // Backends respond like this to a segment without aborted transactions, and to a lost one.
-      long unused = read(segment, IndexType.OFFSET, RemoteIndexes::checksum);
+      long _ = read(segment, IndexType.OFFSET, RemoteIndexes::checksum);
       return reader.read(InputStream.nullInputStream());
     }
   }

@@ -256,14 +256,14 @@ final class RemoteReader {
 
   private void prefetchWith(PartLoader loader, RemoteLogSegmentMetadata segment, long offset) {
     if (cache.find(id(segment), offset) == null) {
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           download(segment, new Wanted(id(segment), -1 - offset), () -> loader.prefetch(offset));
     }
   }
 
   /** Returns where the part ends; -1 if that is not known yet. */
   private int prefetchAt(PartLoader loader, RemoteLogSegmentMetadata segment, int position) {
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         download(
             segment,
             new Wanted(id(segment), position),

@@ -60,7 +60,7 @@ final class RemoteReplay {
     ProducerStates producers = noProducers(segment);
     producers.expiresAfter(expirationMs);
     if (offset <= segment.endOffset() || !restore(segment, producers)) {
-      List<AbortedTransaction> unused = replayUpTo(segment, offset, producers);
+      var _ = replayUpTo(segment, offset, producers);
     }
     return List.copyOf(producers.all());
   }

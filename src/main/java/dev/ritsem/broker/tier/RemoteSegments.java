@@ -72,9 +72,7 @@ final class RemoteSegments {
     }
     this.gaps = known.absent(notLocal.from(), notLocal.to());
     this.skipped =
-        usable.isEmpty()
-            ? List.of()
-            : known.absent(notLocal.from(), usable.get(usable.size() - 1).endOffset());
+        usable.isEmpty() ? List.of() : known.absent(notLocal.from(), usable.getLast().endOffset());
     this.damaged = withoutIntactCopy();
     this.endOffset = endOfCopies(notLocal.to());
     this.endEpoch = find(endOffset - 1).map(last -> epochAt(last, endOffset - 1)).orElse(-1);

@@ -256,7 +256,7 @@ final class SegmentTransfer {
                     segment.customMetadata(),
                     RemoteLogSegmentState.DELETE_SEGMENT_STARTED)));
       }
-      boolean unused =
+      boolean _ =
           calls.run(
               0,
               () -> {

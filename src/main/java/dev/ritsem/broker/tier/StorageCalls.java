@@ -96,7 +96,7 @@ final class StorageCalls {
   /** Completes after a short time, for a reader that would otherwise ask again at once. */
   CompletableFuture<Void> pause() {
     CompletableFuture<Void> over = new CompletableFuture<>();
-    var unused = timer.schedule(() -> over.complete(null), PAUSE_MS, TimeUnit.MILLISECONDS);
+    var _ = timer.schedule(() -> over.complete(null), PAUSE_MS, TimeUnit.MILLISECONDS);
     return over;
   }
 }

@@ -226,7 +226,7 @@ final class TierThreads {
     shutdown();
     try {
       for (Pool pool : all) {
-        boolean unused = pool.threads.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS);
+        var _ = pool.threads.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

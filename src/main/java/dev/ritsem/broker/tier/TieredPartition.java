@@ -394,7 +394,7 @@ final class TieredPartition {
       }
     }
     boolean hasMore = transfer.deleteSlice(unreachable);
-    boolean unused = refresh();
+    var _ = refresh();
     if (hasMore) {
       return true;
     }

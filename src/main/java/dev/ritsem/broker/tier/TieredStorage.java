@@ -200,7 +200,7 @@ public final class TieredStorage {
   /** Begins; the storage and the metadata are configured. */
   public void start() {
     ScheduledExecutorService timer = threads.timer();
-    var unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             PeriodicTask.of("check for segments to upload", this::check),
             0,
@@ -398,7 +398,7 @@ public final class TieredStorage {
       } else {
         long intervalMs = setting(TierSettings.TASK_INTERVAL_MS);
         Backoff pauses = new Backoff(intervalMs, DELETED_AFTER_INTERVALS * intervalMs, null);
-        var unused =
+        var _ =
             threads
                 .timer()
                 .schedule(

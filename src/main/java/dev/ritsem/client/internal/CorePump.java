@@ -166,20 +166,19 @@ public final class CorePump<C extends ClientCore> {
 
   /** Passes a signal to the core. The stage then checks the core, and polls. */
   public void accept(Signal signal) {
-    if (signal instanceof Arrival arrival) {
-      measure(arrival);
-      ApiMessage response = arrival.response();
-      if (response != null) {
-        core.onResponse(arrival.request(), response, clock.nowMs());
-      } else if (arrival.failure() != null) {
-        core.onFailure(arrival.request(), arrival.failure(), clock.nowMs());
+    switch (signal) {
+      case Arrival arrival -> {
+        measure(arrival);
+        ApiMessage response = arrival.response();
+        if (response != null) {
+          core.onResponse(arrival.request(), response, clock.nowMs());
+        } else if (arrival.failure() != null) {
+          core.onFailure(arrival.request(), arrival.failure(), clock.nowMs());
+        }
       }
-    } else if (signal instanceof Timer timer) {
-      timerAtMs = timer.atMs() == timerAtMs ? Long.MAX_VALUE : timerAtMs;
-    } else if (signal instanceof SampleDue due) {
-      due.pump().sample();
-    } else {
-      pollRequested = false;
+      case Timer timer -> timerAtMs = timer.atMs() == timerAtMs ? Long.MAX_VALUE : timerAtMs;
+      case SampleDue due -> due.pump().sample();
+      default -> pollRequested = false;
     }
   }
 

@@ -85,11 +85,11 @@ public final class RestartingControl implements Control {
       }
       waited = running;
       if (stopped) {
-        var unused = control.stop();
+        var _ = control.stop();
       }
     }
     if (!left.isEmpty()) {
-      var unused = control.pause(left);
+      var _ = control.pause(left);
     }
     waited.complete(control);
     Callbacks.onSuccess(control.isShutdown(), () -> detach(control));
@@ -135,7 +135,7 @@ public final class RestartingControl implements Control {
   public CompletionStage<Done> stop() {
     Control last = last();
     if (last != null) {
-      var unused = last.stop();
+      var _ = last.stop();
     }
     return isShutdown();
   }
@@ -144,7 +144,7 @@ public final class RestartingControl implements Control {
   public CompletionStage<Done> shutdown() {
     Control last = last();
     if (last != null) {
-      var unused = last.shutdown();
+      var _ = last.shutdown();
     }
     return isShutdown();
   }

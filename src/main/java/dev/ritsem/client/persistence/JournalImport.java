@@ -47,8 +47,8 @@ public record JournalImport(
                       PARALLEL_ENTITIES,
                       id -> entities.copy(id).thenApply(highest -> new Imported(id, highest)))
                   .watchTermination(
-                      (unused, ended) -> ended.whenComplete((done, failure) -> entities.close()));
+                      (_, ended) -> ended.whenComplete((done, failure) -> entities.close()));
             })
-        .mapMaterializedValue(unused -> NotUsed.getInstance());
+        .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 }

@@ -179,7 +179,7 @@ public final class SchemaSerde<T> implements Serde<T> {
       }
       // A missing ACL and the wrong registry give the same response. The record is at fault only
       // if this user can read the topic's subject here.
-      var unused = registry.client().versions(key.topic() + subjectSuffix);
+      var _ = registry.client().versions(key.topic() + subjectSuffix);
       return new UnknownId<>(registry.clock().nanoTime(), new AtomicBoolean());
     }
     if (!written.path("schema").isTextual()) {

@@ -46,7 +46,7 @@ final class ClusterViews {
    * reading of a node takes longer than the others.
    */
   void prepare() {
-    var unused = readings.state.latest();
+    var _ = readings.state.latest();
   }
 
   /**

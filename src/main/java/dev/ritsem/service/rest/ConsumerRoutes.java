@@ -175,7 +175,7 @@ final class ConsumerRoutes {
                 call,
                 node.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs)))
         .thenApply(reply -> {
-          int unused = quotas.read(call.access(), reply.body().length);
+          var _ = quotas.read(call.access(), reply.body().length);
           return document(
               reply,
               call.header("Accept")

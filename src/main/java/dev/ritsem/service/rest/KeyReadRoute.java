@@ -65,7 +65,7 @@ record KeyReadRoute(
             reader
                 .read(topics.existing(read.topic()), read)
                 .thenApply(found -> {
-                  int unused = quotas.read(call.access(), reply.storedBytes(found));
+                  var _ = quotas.read(call.access(), reply.storedBytes(found));
                   return found;
                 });
     return pending.holding(

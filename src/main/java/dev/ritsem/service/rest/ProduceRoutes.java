@@ -267,7 +267,7 @@ record ProduceRoutes(
     return holding(
             call, heapBytes, () -> quotas.mayWrite(call.access()).thenCompose(may -> write.get()))
         .thenApply(written -> {
-          int unused = quotas.written(call.access(), bytes);
+          var _ = quotas.written(call.access(), bytes);
           return written;
         });
   }

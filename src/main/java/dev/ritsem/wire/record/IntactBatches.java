@@ -22,8 +22,7 @@ public final class IntactBatches {
   public static List<RecordBatch> in(ByteBuffer read) {
     List<RecordBatch> intact = new ArrayList<>();
     for (RecordBatch batch : BatchIterator.over(read)) {
-      if (!intact.isEmpty()
-          && (mayHaveMoved(batch, intact.get(intact.size() - 1)) || !batch.hasValidCrc())) {
+      if (!intact.isEmpty() && (mayHaveMoved(batch, intact.getLast()) || !batch.hasValidCrc())) {
         break;
       }
       if (intact.isEmpty() && !batch.hasValidCrc()) {

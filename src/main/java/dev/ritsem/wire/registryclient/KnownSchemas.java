@@ -204,17 +204,18 @@ final class KnownSchemas {
   }
 
   private void fail(Backlog backlog, int id, Throwable cause) {
-    if (cause instanceof FileNotFoundException) {
-      finish(backlog, id, failed(reason(cause), false), false);
-    } else if (cause instanceof PeakMemory.NoMemoryNow) {
-      // Smaller ones may fit.
-      finish(backlog, id, failed(reason(cause), true), false);
-    } else if (cause instanceof IOException || cause instanceof RejectedExecutionException) {
-      finish(backlog, id, failed(reason(cause), true), true);
-    } else {
-      // A schema that is not valid makes the libraries throw many kinds of exceptions and errors.
-      HeapExhaustion.report(cause);
-      finish(backlog, id, failed("the schema cannot be used: " + reason(cause), false), false);
+    switch (cause) {
+      case FileNotFoundException _ -> finish(backlog, id, failed(reason(cause), false), false);
+      case PeakMemory.NoMemoryNow _ ->
+          // Smaller ones may fit.
+          finish(backlog, id, failed(reason(cause), true), false);
+      case IOException _, RejectedExecutionException _ ->
+          finish(backlog, id, failed(reason(cause), true), true);
+      default -> {
+        // A schema that is not valid makes the libraries throw many kinds of exceptions and errors.
+        HeapExhaustion.report(cause);
+        finish(backlog, id, failed("the schema cannot be used: " + reason(cause), false), false);
+      }
     }
   }
 

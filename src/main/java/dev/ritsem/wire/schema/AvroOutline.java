@@ -58,7 +58,7 @@ final class AvroOutline {
       throw new InvalidSchemaException(e.getOriginalMessage(), e);
     }
     checkMemberNames(text);
-    var unused = height(schema, "");
+    var _ = height(schema, "");
   }
 
   /** Avro's parser remembers thousands of them for good, also from values that a tree drops. */

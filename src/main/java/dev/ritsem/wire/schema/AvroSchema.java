@@ -47,7 +47,7 @@ final class AvroSchema implements ParsedSchema {
     Schema.Parser parser = new Schema.Parser(names).setValidateDefaults(false);
     for (ReferencedSchema reference : references) {
       String what = "The reference " + reference.name();
-      var unused = parse(outline, parser, reference.text(), what);
+      var _ = parse(outline, parser, reference.text(), what);
     }
     List<Schema> referenced = List.copyOf(parser.getTypes().values());
     // Set.copyOf would search equal hashes one by one.

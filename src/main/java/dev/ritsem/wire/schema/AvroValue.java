@@ -109,7 +109,7 @@ final class AvroValue {
   private long block() throws IOException {
     long count = ZigZag.readLong(in);
     if (count < 0) {
-      var unused = ZigZag.readLong(in);
+      var _ = ZigZag.readLong(in);
     }
     return Math.absExact(count);
   }

@@ -293,7 +293,7 @@ final class JsonSchemaComparison {
     for (JsonNode alternative : schema.get(union)) {
       parts.add(alternative);
       isAccepted &= accepts(now, parts, place);
-      parts.remove(parts.size() - 1);
+      parts.removeLast();
     }
     return isAccepted;
   }

@@ -137,26 +137,24 @@ final class ProtobufOptions {
 
   private static Object value(FieldDescriptor field, Object value) {
     HeapGuard.checkpoint();
-    if (value instanceof List<?> members) {
-      return members.stream().map(member -> value(field, member)).toList();
-    }
-    if (value instanceof Message message) {
-      Map<String, Object> members = new LinkedHashMap<>();
-      message
-          .getAllFields()
-          .forEach((member, inner) ->
-              members.put(
-                  member.isExtension() ? '[' + member.getFullName() + ']' : member.getName(),
-                  value(member, inner)));
-      return members;
-    }
-    if (value instanceof ByteString bytes) {
-      return bytes.toString(
-          bytes.isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
-    }
-    return value instanceof String
-        ? value
-        : new OptionPrimitive(Kind.NUMBER, literal(field, value));
+    return switch (value) {
+      case List<?> members -> members.stream().map(member -> value(field, member)).toList();
+      case Message message -> {
+        Map<String, Object> members = new LinkedHashMap<>();
+        message
+            .getAllFields()
+            .forEach((member, inner) ->
+                members.put(
+                    member.isExtension() ? '[' + member.getFullName() + ']' : member.getName(),
+                    value(member, inner)));
+        yield members;
+      }
+      case ByteString bytes ->
+          bytes.toString(
+              bytes.isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
+      default ->
+          value instanceof String ? value : new OptionPrimitive(Kind.NUMBER, literal(field, value));
+    };
   }
 
   private static String literal(FieldDescriptor field, Object value) {

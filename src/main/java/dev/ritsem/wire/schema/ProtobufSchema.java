@@ -98,7 +98,7 @@ final class ProtobufSchema implements ParsedSchema {
   private ProtobufSchema withCheckedOptions() throws InvalidSchemaException {
     try {
       if (canonicalText.contains("extensions")) {
-        FileDescriptorProto unused = compiled.descriptor();
+        var _ = compiled.descriptor();
       }
       return this;
     } catch (SchemaLimitException e) {

@@ -240,26 +240,26 @@ final class ProtobufText {
   /** The value of an option, which is also valid in Protobuf's text format. */
   static String value(OptionElement.@Nullable Kind kind, @Nullable Object value) {
     HeapGuard.checkpoint();
-    if (value instanceof OptionElement.OptionPrimitive primitive) {
-      return value(primitive.getKind(), primitive.getValue());
-    }
-    if (value instanceof OptionElement element) {
-      String name = element.isParenthesized() ? '[' + element.getName() + ']' : element.getName();
-      return "{ " + name + ": " + value(element.getKind(), element.getValue()) + " }";
-    }
-    if (value instanceof Map<?, ?> members) {
-      return members.entrySet().stream()
-          .map(member -> member.getKey() + ": " + value(null, member.getValue()))
-          .collect(Collectors.joining(", ", "{ ", " }"));
-    }
-    if (value instanceof List<?> members) {
-      return members.stream()
-          .map(member -> value(null, member))
-          .collect(Collectors.joining(", ", "[", "]"));
-    }
-    return kind == null || kind == OptionElement.Kind.STRING
-        ? quoted(String.valueOf(value))
-        : String.valueOf(value);
+    return switch (value) {
+      case OptionElement.OptionPrimitive primitive ->
+          value(primitive.getKind(), primitive.getValue());
+      case OptionElement element -> {
+        String name = element.isParenthesized() ? '[' + element.getName() + ']' : element.getName();
+        yield "{ " + name + ": " + value(element.getKind(), element.getValue()) + " }";
+      }
+      case Map<?, ?> members ->
+          members.entrySet().stream()
+              .map(member -> member.getKey() + ": " + value(null, member.getValue()))
+              .collect(Collectors.joining(", ", "{ ", " }"));
+      case List<?> members ->
+          members.stream()
+              .map(member -> value(null, member))
+              .collect(Collectors.joining(", ", "[", "]"));
+      case null, default ->
+          kind == null || kind == OptionElement.Kind.STRING
+              ? quoted(String.valueOf(value))
+              : String.valueOf(value);
+    };
   }
 
   /** Control characters in octal, as all versions know them. */

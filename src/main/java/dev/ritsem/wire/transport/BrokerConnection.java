@@ -329,7 +329,7 @@ public final class BrokerConnection {
     }
     timerSet = true;
     long delay = Math.max(0, first.deadlineNanos - options.clock().nanoTime());
-    var unused = loop.schedule(this::onTimer, delay + TIMER_SLACK_NANOS, TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(this::onTimer, delay + TIMER_SLACK_NANOS, TimeUnit.NANOSECONDS);
   }
 
   private void onTimer() {

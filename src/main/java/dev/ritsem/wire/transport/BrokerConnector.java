@@ -61,7 +61,7 @@ public record BrokerConnector(
 
   private void open(BrokerAddress broker, Channel channel, FrameConnection connection) {
     if (connection.isClosed()) {
-      ChannelFuture unused = channel.close();
+      var _ = channel.close();
       return;
     }
     connection.attach(channel, security.encryption(broker));

@@ -97,7 +97,7 @@ public class CompactingSslHandler extends SslHandler {
     } else if (shortRecords.isReached()) {
       isRefused = true;
       bytes.skipBytes(bytes.readableBytes());
-      var unused = context.close();
+      var _ = context.close();
       faults.accept(ShortRecordLimit.REASON);
     } else {
       int before = bytes.readableBytes();

@@ -289,7 +289,7 @@ public final class ConnectionMemory {
 
   /** Like {@link #objects}, but what is given back leaves the claim at once. */
   public void lastingObjects(long more) {
-    boolean unused = objects(more);
+    var _ = objects(more);
     long slack = claimedObjectBytes - objectBytes / OBJECT_STEP_BYTES * OBJECT_STEP_BYTES;
     if (claim != null && slack > 0) {
       claim.add(-slack);
@@ -312,7 +312,7 @@ public final class ConnectionMemory {
   void backlog(long bytes) {
     long more = bytes - backlogBytes;
     backlogBytes = bytes;
-    boolean unused = objects(more);
+    var _ = objects(more);
   }
 
   /** Whether a frame should get no more memory than it needs at once. */

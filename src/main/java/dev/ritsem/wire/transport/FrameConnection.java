@@ -4,7 +4,6 @@ import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.time.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -467,7 +466,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
   public static void closeAtOnce(Channel open) {
     // Behind the handler of TLS.
     ChannelHandlerContext first = open.pipeline().firstContext();
-    ChannelFuture unused = first == null ? open.close() : first.close();
+    var _ = first == null ? open.close() : first.close();
   }
 
   /** Closes the connection after the written data was sent. On the event loop. */
@@ -492,7 +491,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
 
   private void closeChannel() {
     if (channel != null) {
-      ChannelFuture unused = channel.close();
+      var _ = channel.close();
     }
   }
 

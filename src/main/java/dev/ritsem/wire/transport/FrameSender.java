@@ -216,7 +216,7 @@ public final class FrameSender {
   private void write(Object message, int bytes) {
     unsentBytes += bytes;
     unflushedBytes += bytes;
-    ChannelFuture unused = channel.write(message, channel.voidPromise());
+    var _ = channel.write(message, channel.voidPromise());
     if (unflushedBytes > UNFLUSHED_BYTES_MAX) {
       // With TLS only flushed bytes show that the client does not read.
       unflushedBytes = 0;

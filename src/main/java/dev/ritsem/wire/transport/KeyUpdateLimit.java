@@ -1,6 +1,5 @@
 package dev.ritsem.wire.transport;
 
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -46,13 +45,13 @@ public final class KeyUpdateLimit extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext context, Object record, ChannelPromise promise) {
     if (flushes > 0) {
-      ChannelFuture unused = context.write(record, promise);
+      var _ = context.write(record, promise);
       return;
     }
     unsentRecords++;
     context.write(record, promise.unvoid()).addListener(sent -> unsentRecords--);
     if (unsentRecords > UNSENT_RECORDS_MAX) {
-      ChannelFuture unused = context.close();
+      var _ = context.close();
       faults.accept("it does not read the answers to its TLS key updates");
     }
   }

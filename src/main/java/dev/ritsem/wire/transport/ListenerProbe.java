@@ -78,7 +78,7 @@ public final class ListenerProbe {
   public static void awaitClose(Socket connected) throws IOException {
     connected.shutdownOutput();
     // Mostly the end; with TLS perhaps an alert before it.
-    var unused = connected.getInputStream().read();
+    var _ = connected.getInputStream().read();
   }
 
   /** Only listeners with SASL have mechanisms, so only they refuse one without a name. */

@@ -236,7 +236,7 @@ public final class OneShotHttp {
     private void connect(InetSocketAddress address, @Nullable BrokerAddress certified) {
       Channel channel = new NioSocketChannel();
       // A channel that fails to register closes itself, and then fails to connect.
-      var unused = loop.register(channel);
+      var _ = loop.register(channel);
       atEnd(() -> {
         var unusedClosing = channel.close();
       });

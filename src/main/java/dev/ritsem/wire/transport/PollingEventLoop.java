@@ -35,7 +35,7 @@ final class PollingEventLoop extends SingleThreadIoEventLoop {
 
   /** A scheduled task runs only after the loop has read its sockets. */
   private void afterRound(Runnable task) {
-    var unused = schedule(task, 0, TimeUnit.NANOSECONDS);
+    var _ = schedule(task, 0, TimeUnit.NANOSECONDS);
   }
 
   @Override

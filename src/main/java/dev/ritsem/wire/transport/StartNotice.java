@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -57,7 +56,7 @@ public final class StartNotice {
   }
 
   private static void close(Channel channel) {
-    ChannelFuture unused = channel.close();
+    var _ = channel.close();
   }
 
   /** Empty if the node has nothing to say, or cannot be reached. Blocks for two seconds at most. */

@@ -25,7 +25,7 @@ class BackgroundWorkTest {
 
   private void ask(String owner, long megabytes, int steps, Executor executor) {
     for (int i = 0; i < steps; i++) {
-      var unused =
+      var _ =
           budget
               .background()
               .run(

@@ -232,7 +232,7 @@ class ClientPatternTest {
             },
             () -> 0);
     for (int i = 0; i < 20; i++) {
-      var unused = thread.run("eve", () -> "slow");
+      var _ = thread.run("eve", () -> "slow");
     }
 
     var other = thread.run("ada", () -> "quick");

@@ -26,7 +26,7 @@ class LimiterTest {
   void waitingCallsAreAdmittedInOrder() {
     List<String> admitted = new ArrayList<>();
     for (String call : List.of("a1", "a2", "a3", "b1")) {
-      var unused =
+      var _ =
           limiter
               .acquireWhenFree(call.substring(0, 1), 1, Runnable::run)
               .thenRun(() -> admitted.add(call));

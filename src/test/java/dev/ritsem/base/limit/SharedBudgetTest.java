@@ -26,7 +26,7 @@ class SharedBudgetTest {
   @Test
   void oneHugeStepOfBackgroundWorkCostsNoOwnerItsClaims() {
     SharedBudget<String> full = new SharedBudget<>(1_000);
-    var unused =
+    var _ =
         full.background().run("delivery", 1_200, Runnable::run, turn -> new CompletableFuture<>());
     SharedBudget<String>.Claim connection = full.claim("alice", 10, () -> {});
 

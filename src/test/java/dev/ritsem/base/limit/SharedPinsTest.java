@@ -29,7 +29,7 @@ class SharedPinsTest {
 
   @Test
   void largeValuesLeaveTheReserveToOrdinaryOnes() {
-    var unused = budget.pin("eve", 80_000_000);
+    var _ = budget.pin("eve", 80_000_000);
 
     assertThatThrownBy(() -> bob.hold(1, "large", 3_000_000))
         .isInstanceOf(PeakMemory.NoMemoryNow.class);

@@ -104,7 +104,7 @@ final class FakePartition implements Partition {
   /** Truncates records that are not committed, as after a change of the leader. */
   synchronized void truncate() {
     while (logEnd > highWatermark) {
-      RecordBatch last = RecordBatch.at(batches.remove(batches.size() - 1), 0);
+      RecordBatch last = RecordBatch.at(batches.removeLast(), 0);
       logEnd = last.baseOffset();
     }
   }
@@ -199,7 +199,7 @@ final class FakePartition implements Partition {
 
   /** Takes the newest batch away. */
   synchronized void removeLast() {
-    RecordBatch last = RecordBatch.at(batches.remove(batches.size() - 1), 0);
+    RecordBatch last = RecordBatch.at(batches.removeLast(), 0);
     logEnd = last.baseOffset();
     highWatermark = logEnd;
   }

@@ -106,7 +106,7 @@ class ConsoleLoadTest {
         IntStream.range(0, 20).mapToObj(i -> call(routes, "ada", method, path, Map.of())).toList();
     assertThat(requests).hasSize(atATime);
 
-    var unused = call(routes, "bob", method, path, Map.of());
+    var _ = call(routes, "bob", method, path, Map.of());
     assertThat(requests).hasSize(atATime + 1);
 
     response.completeExceptionally(new InvalidRequestException("refused"));
@@ -120,8 +120,7 @@ class ConsoleLoadTest {
 
   @Test
   void theCoordinatorsSearchTransactions() {
-    var unused =
-        call(actions(), "ada", "GET", "/api/transactions", Map.of("search", List.of("A.b\\E")));
+    var _ = call(actions(), "ada", "GET", "/api/transactions", Map.of("search", List.of("A.b\\E")));
 
     String pattern = ((ListTransactionsRequestData) requests.get(0)).transactionalIdPattern();
     assertThat(pattern).isNotNull();
@@ -344,7 +343,7 @@ class ConsoleLoadTest {
     HttpRoutes routes = viewsOfASlowReading();
     List<Runnable> ofAda = new ArrayList<>();
     workers = ofAda::add;
-    var unused = twentyCalls(routes, path);
+    var _ = twentyCalls(routes, path);
     read.complete(null);
     int ofTwenty = ofAda.size();
 

@@ -28,7 +28,7 @@ class HttpCallTest {
 
   @Test
   void withoutMemoryOnlySmallTreesAreRead() {
-    var unused = budget.transients().pin("eve", budget.limit());
+    var _ = budget.transients().pin("eve", budget.limit());
 
     assertThat(withElements(100).json().path("all")).hasSize(100);
     assertThatThrownBy(withElements(10_000)::json)

@@ -142,7 +142,7 @@ class HttpFloodTest {
 
   private HttpReply work() {
     long start = clock.nowMs();
-    var unused =
+    var _ =
         ThreadExecutorMap.currentExecutor()
             .schedule(
                 () -> longestRoundMs.accumulateAndGet(clock.nowMs() - start, Math::max),

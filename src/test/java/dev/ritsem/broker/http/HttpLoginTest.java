@@ -377,7 +377,7 @@ class HttpLoginTest {
 
   @Test
   void passwordsOfClientsThatHaveGoneAreNotChecked() throws Exception {
-    var unused =
+    var _ =
         client.sendAsync(
             request("/who", SLOW, "secret").build(), HttpResponse.BodyHandlers.ofString());
     assertThat(begun.await(LIMIT_S, TimeUnit.SECONDS)).isTrue();
@@ -439,7 +439,7 @@ class HttpLoginTest {
   @Test
   void aUserLeavesAWorkerToTheOthers() throws Exception {
     for (int i = 0; i < HttpServer.WORKERS; i++) {
-      var unused =
+      var _ =
           client.sendAsync(
               request("/slow", "paula", "plain secret").build(),
               HttpResponse.BodyHandlers.ofString());

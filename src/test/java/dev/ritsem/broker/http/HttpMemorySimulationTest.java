@@ -324,7 +324,7 @@ class HttpMemorySimulationTest {
     /** Leaves, or takes so long that a time limit may be reached. */
     void misbehave() {
       if (server.random.nextInt(3) == 0) {
-        var unused = channel.pipeline().close();
+        var _ = channel.pipeline().close();
       } else {
         channel.advanceTimeBy(server.random.nextInt(25), TimeUnit.SECONDS);
         channel.runScheduledPendingTasks();

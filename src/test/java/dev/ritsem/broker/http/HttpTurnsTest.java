@@ -35,7 +35,7 @@ class HttpTurnsTest {
               @Override
               public void write(ChannelHandlerContext context, Object part, ChannelPromise sent) {
                 clock.advanceMs(part.equals("slow") ? 600 : 0);
-                var unused = context.write(part, sent);
+                var _ = context.write(part, sent);
               }
             },
             new FlowControlHandler(),

@@ -194,7 +194,7 @@ class RequestHeadTest {
     for (int user = 0; user < 50; user++) {
       for (int sent = 0; sent < 256; sent++) {
         String name = "heavy" + user;
-        Throwable unused = catchThrowable(() -> large.pin(name));
+        Throwable _ = catchThrowable(() -> large.pin(name));
       }
     }
 

@@ -179,7 +179,7 @@ class SlowHttpClientTest {
     channel.runPendingTasks();
     assertThat(memory.used()).isPositive();
 
-    var unused = channel.close();
+    var _ = channel.close();
 
     assertThat(memory.used()).isZero();
   }
@@ -198,7 +198,7 @@ class SlowHttpClientTest {
     memory.limitTo(HELD_BYTES);
     open();
     send("GET /late HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    var unused = channel.close();
+    var _ = channel.close();
     SharedBudget<String>.Claim other = memory.claim("bob", HELD_BYTES - 10_000, () -> {});
 
     late.complete(reply);
@@ -214,7 +214,7 @@ class SlowHttpClientTest {
     workers = UserThreads.allButOne(threads::add, 2, () -> 0);
     open();
     send("GET /late HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    var unused = channel.close();
+    var _ = channel.close();
 
     threads.get(0).run();
 
@@ -260,7 +260,7 @@ class SlowHttpClientTest {
     memory.limitTo(HELD_BYTES - 1);
     leaveALongTextUnread();
     for (int i = 0; i < 100; i++) {
-      var unused = memory.claim("eve", HELD_BYTES / 50, () -> {});
+      var _ = memory.claim("eve", HELD_BYTES / 50, () -> {});
     }
 
     assertThat(channel.isOpen()).isTrue();

@@ -69,7 +69,7 @@ class StreamedExchangeTest {
     channel.runPendingTasks();
     assertThat(budget.used()).isEqualTo(5_000);
 
-    var unused = unsent.get(0).setSuccess();
+    var _ = unsent.get(0).setSuccess();
     assertThat(budget.used()).isZero();
   }
 

@@ -15,7 +15,6 @@ import dev.ritsem.wire.transport.BoundedLog;
 import dev.ritsem.wire.transport.TlsRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -204,7 +203,7 @@ class TlsOrRedirectTest {
       deliver(server, client);
     }
     long idle = memory.used();
-    var unused = tls.closeOutbound();
+    var _ = tls.closeOutbound();
     deliver(client, server);
 
     for (int i = 0; i < 20; i++) {
@@ -233,7 +232,7 @@ class TlsOrRedirectTest {
     SSLEngine engine = certificate.trusted().createSSLEngine();
     engine.setUseClientMode(true);
     EmbeddedChannel client = new EmbeddedChannel(new SslHandler(engine));
-    ChannelFuture unused = client.writeAndFlush(Unpooled.buffer().writeByte(1));
+    var _ = client.writeAndFlush(Unpooled.buffer().writeByte(1));
     for (int i = 0; i < 3; i++) {
       deliver(client, server);
       deliver(server, client);
@@ -266,7 +265,7 @@ class TlsOrRedirectTest {
             });
 
     for (int i = 0; i < 1_000; i++) {
-      ChannelFuture unused = server.writeAndFlush(Unpooled.buffer().writeByte(1));
+      var _ = server.writeAndFlush(Unpooled.buffer().writeByte(1));
     }
     assertThat(server.isOpen()).as("unread data is not counted").isTrue();
     int updates = 0;

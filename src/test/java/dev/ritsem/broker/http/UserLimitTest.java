@@ -55,7 +55,7 @@ class UserLimitTest {
   void workCountsUntilItEnds() {
     UserLimit limit = new UserLimit("searches", 10, 1);
     CompletableFuture<String> slow = new CompletableFuture<>();
-    var unused = limit.during("ada", () -> slow);
+    var _ = limit.during("ada", () -> slow);
 
     assertThatThrownBy(() -> limit.during("ada", () -> slow))
         .hasMessageContaining("per-user limit of");

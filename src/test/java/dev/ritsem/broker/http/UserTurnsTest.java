@@ -34,7 +34,7 @@ class UserTurnsTest {
     List<Runnable> workers = new ArrayList<>();
     assertThat(send(read, "ada", 2)).hasSize(2);
     UserLimit pending = new UserLimit("requests", 1, 1);
-    var unused =
+    var _ =
         read.answer()
             .apply(LimitedCalls.of("ada", Map.of(), pending).countedBy(pending, workers::add));
 
@@ -59,7 +59,7 @@ class UserTurnsTest {
 
   @Test
   void aReadThatDoesNotWaitIsNotWatched() {
-    var unused = read.answer().apply(ofAClientThatHasLeft());
+    var _ = read.answer().apply(ofAClientThatHasLeft());
 
     assertThat(begun).hasSize(1);
   }
@@ -68,7 +68,7 @@ class UserTurnsTest {
   void aChangeIsMadeAlthoughItsClientHasLeft() {
     HttpRoute change = slow(HttpRoute.change(HttpMethod.DELETE, "/topics", "Deletes topics.", 0));
 
-    var unused = change.answer().apply(ofAClientThatHasLeft().watched(() -> false));
+    var _ = change.answer().apply(ofAClientThatHasLeft().watched(() -> false));
 
     assertThat(begun).hasSize(1);
   }
@@ -112,7 +112,7 @@ class UserTurnsTest {
     return turns.of(
         plan.answerLater(call -> {
           begun.add(new CompletableFuture<>());
-          return begun.get(begun.size() - 1);
+          return begun.getLast();
         }));
   }
 

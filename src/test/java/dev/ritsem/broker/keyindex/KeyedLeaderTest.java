@@ -391,7 +391,7 @@ class KeyedLeaderTest {
       add(pipelined(run * 2_000, (run + 1) * 2_000));
       settle();
       replicate();
-      var unused = keyed.find(READ, "ada");
+      var _ = keyed.find(READ, "ada");
       settle();
       index.spillTail();
     }
@@ -720,7 +720,7 @@ class KeyedLeaderTest {
     KeyIndexExtension extension = new KeyIndexExtension(0);
     Executor threads = blockingIo::add;
     for (int i = 0; i < 10; i++) {
-      var unused = roleOf("many" + i, extension, threads).find(READ, "ada");
+      var _ = roleOf("many" + i, extension, threads).find(READ, "ada");
     }
     var other = roleOf("other", extension, threads).find(READ, "ada");
 
@@ -736,7 +736,7 @@ class KeyedLeaderTest {
     Executor threads = blockingIo::add;
     DirectoryThreads hung = new DirectoryThreads(10);
     for (int i = 0; i < 10; i++) {
-      var unused = roleOf("hung" + i, extension, threads, hung).find(READ, "ada");
+      var _ = roleOf("hung" + i, extension, threads, hung).find(READ, "ada");
     }
     // These tasks have begun, and never end.
     blockingIo.clear();

@@ -89,7 +89,7 @@ class ReadKeyHandlerTest {
   void aHungLogDirectoryLeavesAReaderToAnother() {
     ReadKeyHandler handler = handler(Long.MAX_VALUE, 1, 3);
     partition.moveTo(new DirectoryThreads(10));
-    var unused = Stream.generate(() -> read(handler, "ada")).limit(5).toList();
+    var _ = Stream.generate(() -> read(handler, "ada")).limit(5).toList();
     assertThat(waiting).as("the threads that get stuck").hasSize(2);
     waiting.clear();
 
@@ -155,7 +155,7 @@ class ReadKeyHandlerTest {
 
   @Test
   void aPageIsNotReadAfterItsDeadline() {
-    var unused = read(handler(Long.MAX_VALUE, 1_000_000), "greedy");
+    var _ = read(handler(Long.MAX_VALUE, 1_000_000), "greedy");
     passDeadline();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();

@@ -14,7 +14,7 @@ class ProgressProbeTest {
 
   private CompletableFuture<Void> start() {
     tasks.add(new CompletableFuture<>());
-    return tasks.get(tasks.size() - 1);
+    return tasks.getLast();
   }
 
   @Test

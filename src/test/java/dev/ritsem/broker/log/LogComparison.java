@@ -49,8 +49,7 @@ public final class LogComparison {
     if (!found.isEmpty()) {
       ModelLog.Batch first = found.get(0);
       assertThat(offset).isBetween(first.baseOffset(), first.lastOffset());
-      assertThat(found.get(found.size() - 1).lastOffset())
-          .isLessThan(Math.min(bound, read.upToOffset()));
+      assertThat(found.getLast().lastOffset()).isLessThan(Math.min(bound, read.upToOffset()));
     }
   }
 
@@ -71,7 +70,7 @@ public final class LogComparison {
       List<ModelLog.Batch> found = batches(log.view().read(offset, 700, true, Long.MAX_VALUE));
       assertThat(found).as("nothing at %d", offset).isNotEmpty();
       actual.addAll(found);
-      offset = found.get(found.size() - 1).lastOffset() + 1;
+      offset = found.getLast().lastOffset() + 1;
     }
     for (int i = 0; i < expected.size(); i++) {
       assertThat(placeOf(actual.get(i))).isEqualTo(placeOf(expected.get(i)));
@@ -115,9 +114,7 @@ public final class LogComparison {
           assertThat(listing.producerEpoch()).isEqualTo(expected.epoch);
           assertThat(listing.transactionFirstOffset()).isEqualTo(expected.transactionFirstOffset);
           int lastSequence =
-              expected.window.isEmpty()
-                  ? -1
-                  : expected.window.get(expected.window.size() - 1).lastSequence();
+              expected.window.isEmpty() ? -1 : expected.window.getLast().lastSequence();
           assertThat(listing.lastSequence()).isEqualTo(lastSequence);
         });
     assertThat(model.producers().keySet()).containsAll(actual.keySet());

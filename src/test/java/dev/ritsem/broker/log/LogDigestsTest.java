@@ -233,7 +233,7 @@ class LogDigestsTest {
     while (true) {
       LogWork.Step step = work.step();
       if (step instanceof LogWork.Commit commit) {
-        boolean unused = commit.change().test(of);
+        var _ = commit.change().test(of);
       } else if (step instanceof LogWork.End end) {
         return end;
       }

@@ -32,6 +32,8 @@ public abstract class LogFixture {
       LogConfig.defaults()
           .with(TopicSettings.SEGMENT_BYTES, 1000)
           .with(TopicSettings.INDEX_INTERVAL_BYTES, 200);
+
+  @SuppressWarnings("this-escape") // Opening uses only the fields above.
   public Log log = open(OpenState.UNKNOWN);
 
   public Log open(OpenState state) {

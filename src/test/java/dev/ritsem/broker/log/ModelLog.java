@@ -69,7 +69,7 @@ public final class ModelLog {
     long end = offset;
     while (!batches.isEmpty() && last().lastOffset() >= offset) {
       end = Math.min(end, last().baseOffset());
-      batches.remove(batches.size() - 1);
+      batches.removeLast();
     }
     logEndOffset = end;
     logStartOffset = Math.min(logStartOffset, end);
@@ -85,7 +85,7 @@ public final class ModelLog {
   }
 
   Batch last() {
-    return batches.get(batches.size() - 1);
+    return batches.getLast();
   }
 
   public Map<Long, Producer> producers() {

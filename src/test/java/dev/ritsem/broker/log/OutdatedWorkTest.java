@@ -37,7 +37,7 @@ class OutdatedWorkTest extends CompactedLogFixture {
     disk.beforeChange(() -> {});
     segment("c", "c");
 
-    CleanableLog target = targets.get(targets.size() - 1);
+    CleanableLog target = targets.getLast();
 
     assertThat(LogCompaction.begin(log, target, LIMITS, /* deletionsExpire= */ true).isCurrent())
         .isFalse();

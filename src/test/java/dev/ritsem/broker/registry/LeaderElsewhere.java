@@ -89,7 +89,7 @@ final class LeaderElsewhere {
           payers.add(PayerTag.in(request).orElse(""));
           if (held != null) {
             held.add(new CompletableFuture<>());
-            return held.get(held.size() - 1);
+            return held.getLast();
           }
           return failures-- > 0
               ? CompletableFuture.failedFuture(new DisconnectException("it has gone"))

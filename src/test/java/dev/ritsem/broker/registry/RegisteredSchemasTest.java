@@ -150,7 +150,7 @@ class RegisteredSchemasTest {
     assertThat(reader.read(large, false, true, FIRST, ada, "ada").toCompletableFuture().join())
         .isEmpty();
 
-    var unused = leader.memory.transients().pin("ada", leader.memory.limit());
+    var _ = leader.memory.transients().pin("ada", leader.memory.limit());
 
     assertThatThrownBy(
             () -> reader.read(large, false, true, FIRST, ada, "ada").toCompletableFuture().join())
@@ -218,7 +218,7 @@ class RegisteredSchemasTest {
   @Test
   void anIdWithAnotherSchemaIsReadAnewWhileABatchHoldsTheOldOne() {
     WaitingBatches batches = new WaitingBatches();
-    var unused = batches.begin("ada", 1);
+    var _ = batches.begin("ada", 1);
 
     batches.reader.isNow(FIRST.get(0), "another guid");
 
@@ -230,7 +230,7 @@ class RegisteredSchemasTest {
     WaitingBatches batches = new WaitingBatches();
     leader.reply = number -> WaitingBatches.content(WaitingBatches.LARGE);
 
-    var unused = batches.reader.read(batch(1), false, true, FIRST, ada, "ada");
+    var _ = batches.reader.read(batch(1), false, true, FIRST, ada, "ada");
     batches.attempts.runQuick();
 
     assertThat(leader.memory.used()).isGreaterThan(WaitingBatches.LARGE.length());
@@ -404,7 +404,7 @@ class RegisteredSchemasTest {
             clock(() -> {
               CompletableFuture<?> mine = Objects.requireNonNull(gate.get());
               looks.release();
-              var unused = mine.join();
+              var _ = mine.join();
               return 0;
             }),
             1_000_000);
@@ -413,7 +413,7 @@ class RegisteredSchemasTest {
     CompletableFuture<Integer> stuck = new CompletableFuture<>();
     gate.set(stuck);
     try {
-      var unused = reader.read(batch(1), false, true, FIRST, ada, "ada");
+      var _ = reader.read(batch(1), false, true, FIRST, ada, "ada");
       looks.acquire();
       gate.set(CompletableFuture.completedFuture(0));
       var second = reader.read(batch(1), false, true, FIRST, ada, "ada");
@@ -570,10 +570,10 @@ class RegisteredSchemasTest {
     Payloads rides = new Payloads("rides", false, Subjects.RECORD);
     leader.held = new CopyOnWriteArrayList<>();
     for (int i = 0; i < 64; i++) {
-      var unused = schemas.find(rides, Set.copyOf(FIRST), node, "eve");
+      var _ = schemas.find(rides, Set.copyOf(FIRST), node, "eve");
     }
 
-    var unused = schemas.read(batch(1), null, Set.copyOf(FIRST), node, "bob");
+    var _ = schemas.read(batch(1), null, Set.copyOf(FIRST), node, "bob");
 
     assertThat(leader.payers).containsExactly("eve", "eve", "bob");
   }

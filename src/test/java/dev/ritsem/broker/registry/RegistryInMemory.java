@@ -224,7 +224,7 @@ final class RegistryInMemory implements RegistryWriter {
   String answer(RegistryOperation operation, RegistryCall call) {
     StoredState stored = new StoredState();
     // Not through this writer, whose next decision a test may have prepared for.
-    var unused = stored.catchUp(new Reader(state));
+    var _ = stored.catchUp(new Reader(state));
     RegistrySession session =
         new RegistrySession(
             call,

@@ -485,7 +485,7 @@ class RegistryOperationsTest {
     assertThat(registry.state().sizeInBytes()).isGreaterThan(500L * count);
     assertThat(registry.replayedAfterCompaction().sizeInBytes())
         .isEqualTo(registry.state().sizeInBytes());
-    assertThat(registry.log().get(registry.log().size() - 1).getValue()).hasSizeLessThan(1_000_000);
+    assertThat(registry.log().getLast().getValue()).hasSizeLessThan(1_000_000);
     assertThat(registry.register(":.0%s:s".formatted(padding), RIDE)).startsWith("200 {\"id\":2,");
     assertThat(registry.register("rides-value", RIDE)).startsWith("200");
   }

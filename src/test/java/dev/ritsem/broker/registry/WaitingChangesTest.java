@@ -118,7 +118,7 @@ class WaitingChangesTest {
             .filter(operation -> operation.name().equals(call.operation()))
             .findFirst()
             .orElseThrow();
-    var unused = session.attempt(found.answer());
+    var _ = session.attempt(found.answer());
   }
 
   private final class WaitingWriter implements RegistryWriter {

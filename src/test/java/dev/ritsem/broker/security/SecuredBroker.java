@@ -138,7 +138,7 @@ public final class SecuredBroker {
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       for (String value : values) {
-        var unused = producer.send(new ProducerRecord<>(topic, 0, null, value));
+        var _ = producer.send(new ProducerRecord<>(topic, 0, null, value));
       }
       producer.flush();
     }

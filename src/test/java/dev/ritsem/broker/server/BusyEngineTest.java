@@ -72,7 +72,7 @@ class BusyEngineTest {
   @ParameterizedTest
   @EnumSource
   void aWaitingTaskIsDropped(Ending ending) throws Exception {
-    var unused = receiveHello(SslProvider.JDK);
+    var _ = receiveHello(SslProvider.JDK);
     mayEnd.complete(true);
 
     end(ending);
@@ -84,7 +84,7 @@ class BusyEngineTest {
 
   @Test
   void theFailureOfATaskIsNotReportedAfterTheClose() throws Exception {
-    var unused = receiveHello(SslProvider.JDK);
+    var _ = receiveHello(SslProvider.JDK);
     Thread task = beginTask();
 
     end(Ending.CLOSED_SOCKET);
@@ -136,10 +136,10 @@ class BusyEngineTest {
   private void end(Ending ending) {
     switch (ending) {
       case CLOSE -> {
-        var unused = channel.pipeline().close();
+        var _ = channel.pipeline().close();
       }
       case DISCONNECT -> {
-        var unused = channel.pipeline().disconnect();
+        var _ = channel.pipeline().disconnect();
       }
       case CLOSED_SOCKET -> channel.unsafe().close(channel.voidPromise());
       case HANDSHAKE_TIMEOUT -> channel.advanceTimeBy(1, TimeUnit.MINUTES);

@@ -63,7 +63,7 @@ class HandshakeTasksTest {
       tls.setHandshakeTimeoutMillis(0);
       accepted.pipeline().addFirst(tasks, tls);
       loop.register(accepted).sync();
-      var unused = waiting.thenRun(() -> closeSoon(accepted));
+      var _ = waiting.thenRun(() -> closeSoon(accepted));
 
       assertThatThrownBy(() -> writeAll(client, bytes.clear())).isInstanceOf(IOException.class);
     }
@@ -72,7 +72,7 @@ class HandshakeTasksTest {
   @Test
   void addressesTakeTurns() throws Exception {
     for (int i = 0; i < 20; i++) {
-      var unused = handshakeFrom(i == 10 ? "192.0.2.2" : "192.0.2.1");
+      var _ = handshakeFrom(i == 10 ? "192.0.2.2" : "192.0.2.1");
     }
 
     runAll();
@@ -83,9 +83,9 @@ class HandshakeTasksTest {
   @Test
   void largeHandshakesOfManyAddressesShareTheirTurns() throws Exception {
     for (int i = 10; i < 30; i++) {
-      var unused = handshakeFrom("192.0.2." + i, 30_000);
+      var _ = handshakeFrom("192.0.2." + i, 30_000);
     }
-    var unused = handshakeFrom("192.0.2.2");
+    var _ = handshakeFrom("192.0.2.2");
 
     runAll();
 
@@ -95,7 +95,7 @@ class HandshakeTasksTest {
   @Test
   void theTaskOfAClosedConnectionIsDropped() throws Exception {
     handshakeFrom("192.0.2.1").close().sync();
-    var unused = handshakeFrom("192.0.2.2");
+    var _ = handshakeFrom("192.0.2.2");
 
     runAll();
 
@@ -140,9 +140,9 @@ class HandshakeTasksTest {
   private void closeSoon(Channel channel) {
     Runnable close =
         () -> {
-          var unused = channel.pipeline().firstContext().close();
+          var _ = channel.pipeline().firstContext().close();
         };
-    var unused = loop.schedule(close, 1, TimeUnit.SECONDS);
+    var _ = loop.schedule(close, 1, TimeUnit.SECONDS);
   }
 
   private static void writeAll(SocketChannel to, ByteBuffer bytes) throws IOException {

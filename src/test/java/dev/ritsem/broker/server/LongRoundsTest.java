@@ -74,7 +74,7 @@ class LongRoundsTest {
               .filter(EventLoop::inEventLoop)
               .findAny()
               .orElseThrow();
-      var unused =
+      var _ =
           loop.schedule(() -> handledInFirstRound.complete(handled.get()), 0, TimeUnit.NANOSECONDS);
     }
     clock.advanceMs(40);

@@ -185,7 +185,7 @@ class RemotingFramesTest {
   }
 
   private void endLinkAndRedial() {
-    links.get(links.size() - 1).close().syncUninterruptibly();
+    links.getLast().close().syncUninterruptibly();
     connect(SHARED, frame("a"));
     advance(timers, RemotingStream.REDIAL_PAUSE);
   }
@@ -220,7 +220,7 @@ class RemotingFramesTest {
 
   /** What remoting has got over the newest link since the last call. */
   private String passed() {
-    EmbeddedChannel link = links.get(links.size() - 1);
+    EmbeddedChannel link = links.getLast();
     StringBuilder text = new StringBuilder();
     for (ByteBuf bytes = link.readOutbound(); bytes != null; bytes = link.readOutbound()) {
       text.append(bytes.toString(StandardCharsets.US_ASCII));

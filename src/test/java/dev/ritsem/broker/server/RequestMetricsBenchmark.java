@@ -27,8 +27,10 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 @State(Scope.Thread)
 public class RequestMetricsBenchmark {
+  @SuppressWarnings("this-escape") // It is only a key.
   private final RequestMetrics.Recorders recorders =
       new RequestMetrics(new ManualClock(0)).recordersOf(this);
+
   private final BrokerTopicMetrics topic = BrokerTopicMetrics.ofAllTopics().ofTopic("rides");
   private final ProduceResponseData response = new ProduceResponseData();
 

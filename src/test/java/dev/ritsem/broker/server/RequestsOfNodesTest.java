@@ -150,7 +150,7 @@ class RequestsOfNodesTest {
             clock.advanceMs(slowMs);
           } else if (before == 1) {
             EventLoop loop = loops.stream().filter(EventLoop::inEventLoop).findAny().orElseThrow();
-            var unused =
+            var _ =
                 loop.schedule(
                     () -> inOneRound.complete(handled.get() - 1), 0, TimeUnit.NANOSECONDS);
           }

@@ -91,7 +91,7 @@ class ResponseTurnsTest {
     ResponseTurns.addTo(all);
 
     for (int i = 0; i < 5; i++) {
-      var unused =
+      var _ =
           HandlerCalls.start(
               requireNonNull(all.get(ApiKeys.DESCRIBE_PRODUCERS)),
               0,
@@ -143,7 +143,7 @@ class ResponseTurnsTest {
   void aWaitingRequestEndsWithItsConnectionWhileEarlierOnesStillRun() {
     ClosableConnection staying = new ClosableConnection();
     ClosableConnection leaving = new ClosableConnection();
-    var unused = List.of(fetch(staying), fetch(staying));
+    var _ = List.of(fetch(staying), fetch(staying));
     CompletableFuture<ApiMessage> lost = fetch(leaving);
     CompletableFuture<ApiMessage> behind = fetch(staying);
 

@@ -183,7 +183,7 @@ class SocketTurnsTest {
   }
 
   private void afterRound(Runnable task) {
-    var unused = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
   }
 
   private final class SlowTls extends SimpleChannelInboundHandler<ByteBuf> {

@@ -221,7 +221,7 @@ class TlsMemoryTest {
                   .createSocket(socket, "localhost", socket.getPort(), true);
       clients.add(client);
       // Its own connection may be the one that is closed.
-      var unused =
+      var _ =
           catchIOException(() -> {
             ask(client);
             socket.getOutputStream().write(incomplete);
@@ -284,7 +284,7 @@ class TlsMemoryTest {
         jdkEngine ? JDK_ENGINE : Map.of(),
         clock,
         () -> {
-          var unused =
+          var _ =
               loop.schedule(() -> firstRoundMs.complete(clock.nowMs()), 0, TimeUnit.NANOSECONDS);
           clock.advanceMs(300);
         });

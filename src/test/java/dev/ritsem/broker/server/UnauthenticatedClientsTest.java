@@ -333,7 +333,7 @@ class UnauthenticatedClientsTest {
     // Without their messages, twice as many would fit.
     for (int i = 0; i < 32; i++) {
       RawClient greedy = beginScram(2_000);
-      var unused = catchIOException(() -> greedy.receive(ApiKeys.SASL_AUTHENTICATE, 1));
+      var _ = catchIOException(() -> greedy.receive(ApiKeys.SASL_AUTHENTICATE, 1));
     }
 
     await("half are closed", () -> server().counters().connectionsClosedFaulty() >= 15);
@@ -463,7 +463,7 @@ class UnauthenticatedClientsTest {
     try (CapturedLog log = new CapturedLog(SocketServer.class.getName())) {
       for (RawClient anonymous : unauthenticated) {
         // The node may close the connection before all is sent.
-        var unused = catchIOException(() -> anonymous.sendBytes(part(frameBytes, 70_000)));
+        var _ = catchIOException(() -> anonymous.sendBytes(part(frameBytes, 70_000)));
       }
 
       unauthenticated.get(0).awaitClose();
@@ -592,7 +592,7 @@ class UnauthenticatedClientsTest {
         () -> {
           EventLoop loop =
               loops.executors().stream().filter(EventLoop::inEventLoop).findAny().orElseThrow();
-          var unused =
+          var _ =
               loop.schedule(() -> firstRoundMs.complete(clock.nowMs()), 0, TimeUnit.NANOSECONDS);
           clock.advanceMs(200);
         };

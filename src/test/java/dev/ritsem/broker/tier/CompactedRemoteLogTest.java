@@ -29,7 +29,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.CustomMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.junit.jupiter.api.AfterEach;
@@ -99,7 +98,7 @@ class CompactedRemoteLogTest {
             RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
             Map.of(0, start),
             true);
-    Optional<CustomMetadata> unused =
+    var _ =
         remote.storage.copyLogSegmentData(
             segment,
             new LogSegmentData(

@@ -29,7 +29,7 @@ class DamagedRemoteLogTest extends TieredPartitionInMemory {
     Log log = fill(directory);
     TieredPartition partition = lead(log, 1);
     work(partition);
-    int unused = log.applyRetention();
+    var _ = log.applyRetention();
     int local = (int) log.view().localLogStartOffset();
     assertThat(local).isGreaterThan(RECORDS / 2);
 

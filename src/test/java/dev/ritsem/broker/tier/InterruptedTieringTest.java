@@ -36,7 +36,7 @@ class InterruptedTieringTest extends TieredPartitionInMemory {
       Log log = fill(directory.resolve("killed-" + halfSteps));
       TieredPartition first = lead(log, halfSteps);
       work(first);
-      int unused = log.applyRetention();
+      var _ = log.applyRetention();
       assertThat(log.view().localLogStartOffset()).isPositive();
 
       // More records, and a part of the old ones is deleted.
@@ -102,7 +102,7 @@ class InterruptedTieringTest extends TieredPartitionInMemory {
       if (tiered) {
         TieredPartition reader = lead(log, random.nextInt());
         assertThat(reader.refresh()).isTrue();
-        int unused = log.applyRetention();
+        var _ = log.applyRetention();
         assertThat(offsets(log)).hasSize((int) (log.view().logEndOffset() - start));
       }
       if (round % 2 == 0 && random.nextBoolean()) {

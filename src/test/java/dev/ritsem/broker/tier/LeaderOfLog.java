@@ -71,7 +71,7 @@ final class LeaderOfLog implements Partition {
           new DeleteRecordsResult(ErrorCode.NOT_LEADER_OR_FOLLOWER, null, -1));
     }
     long start = log.deleteRecordsBefore(beforeOffset);
-    int unused = log.applyRetention();
+    var _ = log.applyRetention();
     return CompletableFuture.completedFuture(DeleteRecordsResult.deleted(start));
   }
 

@@ -66,7 +66,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
       throws Exception {
     Log log = fill(directory, segmentBytes);
     work(lead(log, 1));
-    int unused = log.applyRetention();
+    var _ = log.applyRetention();
     assertThat(log.view().localLogStartOffset()).isEqualTo(BATCHES);
     ExecutorService threads = Executors.newFixedThreadPool(8);
     try {
@@ -115,7 +115,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
   /** Plugins fetch whole chunks, and would fetch those twice in which two requests meet. */
   @Test
   void aFastStorageIsReadInOneRequestForManyParts(@TempDir Path directory) throws Exception {
-    int unused =
+    int _ =
         read(
             directory,
             100_000_000,

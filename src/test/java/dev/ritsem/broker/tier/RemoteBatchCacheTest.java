@@ -123,7 +123,7 @@ class RemoteBatchCacheTest {
       download("mallory-" + i % 2, i);
     }
     for (int i = 0; i < PARTS; i++) {
-      ByteBuffer unused = cache.allocate("mallory-new-" + i, 1, null);
+      var _ = cache.allocate("mallory-new-" + i, 1, null);
     }
 
     assertThat(cache.find(SEGMENT, 0)).isNotNull();

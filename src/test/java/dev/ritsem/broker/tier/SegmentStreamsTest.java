@@ -80,7 +80,7 @@ class SegmentStreamsTest extends TieredPartitionInMemory {
   @Test
   void theNumberOfOpenStreamsIsLimited() throws Exception {
     for (RemoteLogSegmentMetadata segment : segments) {
-      int unused = read(segment, 0, true);
+      var _ = read(segment, 0, true);
     }
     await().until(() -> remote.openStreams() == 2);
     streams.close();

@@ -160,7 +160,7 @@ class TieredClusterTest {
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
       for (int i = from; i < from + count; i++) {
-        var unused = producer.send(new ProducerRecord<>("orders", 0, "k" + i, VALUE));
+        var _ = producer.send(new ProducerRecord<>("orders", 0, "k" + i, VALUE));
       }
     }
   }

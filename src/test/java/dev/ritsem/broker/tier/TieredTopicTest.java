@@ -130,7 +130,7 @@ class TieredTopicTest {
         producer.beginTransaction();
       }
       for (int i = from; i < from + count; i++) {
-        var unused = producer.send(new ProducerRecord<>("orders", 0, NOW_MS + i, "k" + i, VALUE));
+        var _ = producer.send(new ProducerRecord<>("orders", 0, NOW_MS + i, "k" + i, VALUE));
       }
       producer.flush();
       if (transactionalId.isPresent()) {

@@ -51,7 +51,7 @@ class JournalQueriesTest {
     kits.add(
         ActorTestKit.create(
             topic + kits.size(), ConfigFactory.load(Diary.config(cluster, config))));
-    return kits.get(kits.size() - 1);
+    return kits.getLast();
   }
 
   @AfterEach

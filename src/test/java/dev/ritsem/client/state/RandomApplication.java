@@ -105,7 +105,7 @@ final class RandomApplication {
 
   private Topic<String, Long> newTopic() {
     topics.add(Topic.json(id + "-in" + topics.size(), Long.class));
-    return topics.get(topics.size() - 1);
+    return topics.getLast();
   }
 
   /**

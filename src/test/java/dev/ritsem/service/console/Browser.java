@@ -103,7 +103,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     if (line == null) {
       throw new IOException("Chromium ended at its start");
     }
-    Thread drain = new Thread(() -> lines.lines().forEach(unused -> {}), "chromium-messages");
+    Thread drain = new Thread(() -> lines.lines().forEach(_ -> {}), "chromium-messages");
     drain.setDaemon(true);
     drain.start();
     Browser browser = new Browser(process, URI.create(line.substring(LISTENING.length())));

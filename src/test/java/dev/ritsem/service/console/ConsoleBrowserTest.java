@@ -71,7 +71,7 @@ class ConsoleBrowserTest {
             new StringSerializer(),
             new StringSerializer())) {
       for (int i = 0; i < count; i++) {
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(
                     "orders",
@@ -167,7 +167,7 @@ class ConsoleBrowserTest {
             new StringSerializer(),
             new StringSerializer())) {
       for (int i = 0; i <= 1_000; i++) {
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(
                     "ids",

@@ -89,7 +89,7 @@ class ConsumerRoutesTest {
 
   @Test
   void aRequestWithoutABodyIsForwardedWithoutMemory() {
-    var unused = memory.transients().pin("User:ada", 100_000_000);
+    var _ = memory.transients().pin("User:ada", 100_000_000);
 
     assertThat(post("")).isNotDone();
   }

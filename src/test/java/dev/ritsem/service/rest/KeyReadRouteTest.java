@@ -45,7 +45,7 @@ class KeyReadRouteTest {
         Stream.generate(() -> read("mallory", 1)).limit(15).toList();
 
     assertThat(pagesRead).isEqualTo(4);
-    var unused = read("ada", 1);
+    var _ = read("ada", 1);
     assertThat(pagesRead).isEqualTo(5);
     while (!decoding.isEmpty()) {
       decoding.remove().run();
@@ -64,7 +64,7 @@ class KeyReadRouteTest {
     List<CompletionStage<HttpReply>> replies =
         Stream.generate(() -> read("ada", failingOver)).limit(15).toList();
 
-    var unused = read("ada", 1);
+    var _ = read("ada", 1);
     assertThat(pagesRead).isEqualTo(1);
 
     hasLeader = true;
@@ -79,7 +79,7 @@ class KeyReadRouteTest {
 
   @Test
   void aPageIsChargedForItsHeadersWhileItWaits() {
-    var unused = read("mallory", HEADERS);
+    var _ = read("mallory", HEADERS);
 
     assertThat(memory.used()).isGreaterThan(80L * HEADERS);
   }

@@ -105,7 +105,7 @@ class OrdinaryRequestTest {
     SharedBudget<String> budget = smallest();
     assertThat(budget.tryPin("mallory", RESEND_BYTES)).isNotNull();
     for (int user = 0; user < 100; user++) {
-      var unused = budget.tryPin("user " + user, KeyReadRoute.READING_BYTES);
+      var _ = budget.tryPin("user " + user, KeyReadRoute.READING_BYTES);
       budget.claim("user " + user, MB, () -> {});
     }
 
@@ -144,7 +144,7 @@ class OrdinaryRequestTest {
       case 3 -> budget.tryPin("cleaner", bytes);
       case 4 -> {
         String topic = "topic " + random.nextInt(10);
-        var unused =
+        var _ =
             budget.background().run(topic, bytes, Runnable::run, turn -> new CompletableFuture<>());
         yield null;
       }

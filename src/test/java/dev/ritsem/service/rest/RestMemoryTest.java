@@ -123,7 +123,7 @@ class RestMemoryTest {
           ms += 10) {
         refused.set(0);
         for (int i = 0; i < ROLLING_PARTITIONS; i++) {
-          var unused =
+          var _ =
               producer.send(
                   new ProducerRecord<>(topic, i, ms, new byte[1], new byte[1]),
                   (stored, failure) ->

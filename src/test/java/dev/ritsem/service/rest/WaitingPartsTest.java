@@ -82,7 +82,7 @@ class WaitingPartsTest {
   /** The end of a body can come after all its records are written. */
   @Test
   void aPartWithoutARecordIsNotRefused() {
-    var unused = Stream.generate(() -> send("ada", RECORD)).limit(3).toList();
+    var _ = Stream.generate(() -> send("ada", RECORD)).limit(3).toList();
 
     assertThat(send("ada", "\n")).isCompletedWithValueMatching(reply -> !reply.isOver());
   }
@@ -109,7 +109,7 @@ class WaitingPartsTest {
   @ValueSource(strings = {"subject", "schema"})
   void theTextsThatChooseASchemaAreCharged(String field) {
     // These take the turns of the user.
-    var unused = List.of(send("ada", RECORD), send("ada", RECORD));
+    var _ = List.of(send("ada", RECORD), send("ada", RECORD));
     String record =
         "{\"value\":{\"type\":\"AVRO\",\"data\":1,\"%s\":\"€%s\"}}"
             .formatted(field, "x".repeat(100_000));
@@ -139,7 +139,7 @@ class WaitingPartsTest {
     RecordToWrite record = new RecordToWrite(0, null, UTF_8.encode("1"), List.of(), null);
     List<TypedRecord> records = Stream.generate(() -> schemas.typed(record)).limit(10).toList();
 
-    var unused = produce.encode(call("ada"), records, body.length);
+    var _ = produce.encode(call("ada"), records, body.length);
 
     assertThat(memory.used()).isBetween(100_000L, 110_000L);
   }

@@ -24,7 +24,7 @@ public final class ConsumersMissNothing implements Invariant {
       batch.records().forEach(record -> skipped.clear((int) record.offset()));
     }
     int first = skipped.nextSetBit(0);
-    if (first >= 0 && first < batches.get(batches.size() - 1).nextOffset()) {
+    if (first >= 0 && first < batches.getLast().nextOffset()) {
       throw violation(
           "a consumer of %s has skipped offset %d: it got %s for offset %d"
               .formatted(log, first, batches, fetchOffset));

@@ -122,7 +122,7 @@ final class TransactionFaults {
       startProducer(id);
       return;
     }
-    SimulatedTransactionalProducer victim = live.get(live.size() - 1);
+    SimulatedTransactionalProducer victim = live.getLast();
     switch (environment.random.nextInt(4)) {
       case 0 -> {
         environment.trace.note(victim + " crashes");

@@ -92,6 +92,20 @@ class ConnectToolsTest {
   }
 
   @Test
+  void applyLeavesTheStateAloneIfTheFileNamesNone() throws IOException {
+    has(RUNNING);
+    Path file =
+        Files.writeString(
+            directory.resolve("shop.json"),
+            "{\"name\":\"shop\",\"config\":{\"connector.class\":\"org.example.Source\"}}");
+
+    ToolRun run = connect("apply", file.toString());
+
+    assertThat(run).isEqualTo(new ToolRun(ExitCode.OK, "shop is running with 1 task.\n", ""));
+    assertThat(requests).noneMatch(request -> request.startsWith("PUT /connectors/shop/resume"));
+  }
+
+  @Test
   void applyChangesNothingIfASettingIsWrong() throws IOException {
     responses.put(
         "/connector-plugins/org.example.Source/config/validate",

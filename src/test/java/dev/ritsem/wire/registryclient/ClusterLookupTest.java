@@ -56,7 +56,7 @@ class ClusterLookupTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aLargeReplyDoesNotWaitWithoutRoom(boolean isReference) {
-    var unused = budget.transients().pin("ada", budget.limit());
+    var _ = budget.transients().pin("ada", budget.limit());
 
     var read = read(LARGE, isReference);
     while (!replies.isEmpty()) {
@@ -70,7 +70,7 @@ class ClusterLookupTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aSmallSchemaIsReadWithoutRoom(boolean isReference) {
-    var unused = budget.transients().pin("ada", budget.limit());
+    var _ = budget.transients().pin("ada", budget.limit());
 
     var read = read(SMALL, isReference);
     while (!tasks.isEmpty()) {

@@ -499,7 +499,7 @@ class SchemaDecoderTest {
     List<Runnable> held = new ArrayList<>();
     SchemaDecoder all =
         decoder(id -> anyJson(), held::add, Duration.ofMinutes(1), new ManualClock(0));
-    var unused = all.forAccount("eve").read(IntStream.rangeClosed(1, 2_000).boxed().toList());
+    var _ = all.forAccount("eve").read(IntStream.rangeClosed(1, 2_000).boxed().toList());
     SchemaDecoder sam = all.forAccount("sam");
 
     // Eve wants the first too, as her last.
@@ -536,7 +536,7 @@ class SchemaDecoderTest {
             MemoryBudget.unlimited(),
             new ManualClock(0));
     for (int id = 1; id <= accounts; id++) {
-      var unused = all.forAccount("eve" + id).read(List.of(id));
+      var _ = all.forAccount("eve" + id).read(List.of(id));
     }
     waiting.await();
 
@@ -599,7 +599,7 @@ class SchemaDecoderTest {
     assertThat(calls).hasSize(2);
 
     clock.advanceMs(TimeUnit.NANOSECONDS.toMillis(KnownSchemas.RETRY_NANOS));
-    var unused = decode(all.forAccount("ada"), value(1, '1'));
+    var _ = decode(all.forAccount("ada"), value(1, '1'));
     assertThat(calls).hasSize(3);
   }
 

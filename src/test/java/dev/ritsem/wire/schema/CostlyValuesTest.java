@@ -445,7 +445,7 @@ class CostlyValuesTest {
     LinkedJsonSchema schema = linked("{\"enum\":[" + values + "]}");
     JsonSchemaValidator validator = new JsonSchemaValidator(schema);
     for (int i = 0; i < JsonSchemaValidator.STEPS_MAX - 10_000; i++) {
-      var unused = validator.problem(BooleanNode.TRUE, BooleanNode.TRUE);
+      var _ = validator.problem(BooleanNode.TRUE, BooleanNode.TRUE);
     }
 
     assertThatThrownBy(() -> validator.problem(BooleanNode.TRUE))

@@ -67,7 +67,7 @@ class JsonSchemaPatternsTest {
   private static void useTwoInTurns(String ending) {
     JsonSchemaPatterns patterns = new JsonSchemaPatterns();
     for (int i = 0; i < 400; i++) {
-      var unused = patterns.isKnown("[ab]{1000}|" + i % 2 + ending);
+      var _ = patterns.isKnown("[ab]{1000}|" + i % 2 + ending);
     }
   }
 }

@@ -23,7 +23,7 @@ class SchemaMemoryTest {
   @ParameterizedTest
   @EnumSource
   void whatAShortTextExpandsToIsCharged(SchemaType type) throws Exception {
-    var unused = parse(type, expanding(type));
+    var _ = parse(type, expanding(type));
 
     assertThat(budget.used()).isGreaterThan(6_000_000);
   }
@@ -62,7 +62,7 @@ class SchemaMemoryTest {
             "{'anyOf':[%s]}".formatted(repeated(200, "{'minLength':2,'maxLength':1%d}", ",")));
     assertThat(budget.used()).isZero();
 
-    var unused = reader.problemsReading(writer, CompatibilityPolicy.STRICT, memory);
+    var _ = reader.problemsReading(writer, CompatibilityPolicy.STRICT, memory);
 
     assertThat(budget.used()).isGreaterThan(2_000_000);
   }
@@ -155,7 +155,7 @@ class SchemaMemoryTest {
                 .formatted(repeated(500, "optional bool f%1$d=%1$d;", ""), ",{}".repeat(1_500)));
     memory.close();
 
-    var unused = memory.guarded(() -> schema.text("serialized"));
+    var _ = memory.guarded(() -> schema.text("serialized"));
 
     assertThat(budget.used()).isGreaterThan(3_000_000);
   }
@@ -164,7 +164,7 @@ class SchemaMemoryTest {
     ParsedSchema now = parse(type, reader);
     ParsedSchema before = parse(type, writer);
     memory.close();
-    var unused = now.problemsReading(before, CompatibilityPolicy.STRICT, memory);
+    var _ = now.problemsReading(before, CompatibilityPolicy.STRICT, memory);
     return budget.used();
   }
 

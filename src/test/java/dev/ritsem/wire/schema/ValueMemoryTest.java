@@ -47,7 +47,7 @@ class ValueMemoryTest {
     ParsedSchema schema = schema(type);
     assertThat(charged(operation, schema, MANY)).isGreaterThan(PeakMemory.ORDINARY_BYTES_MAX);
 
-    var unused = budget.transients().pin("eve", 2 * budget.limit());
+    var _ = budget.transients().pin("eve", 2 * budget.limit());
 
     assertThat(charged(operation, schema, 100)).isZero();
     assertThatThrownBy(() -> charged(operation, schema, MANY))

@@ -110,29 +110,24 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
 
   @Override
   public void handle(GroupRequest request, long nowMs, StateMachineOutput<GroupEvent> output) {
-    if (request instanceof CommitOffsets commit) {
-      offsets.commit(commit, validator(), nowMs, output);
-    } else if (request instanceof FetchOffsets fetch) {
-      offsets.fetch(fetch, validator(), output);
-    } else if (request instanceof DeleteOffsets delete) {
-      offsets.delete(delete, validator(), output);
-    } else if (request instanceof DeleteGroup delete) {
-      delete(delete, output);
-
-    } else if (request instanceof DescribeClassicGroup describe) {
-      describe(describe, nowMs, output);
-    } else if (request instanceof ListGroup list) {
-      GroupListing listing = listing();
-      output.answerNow(list.reply(), listing == null ? List.of() : List.of(listing));
-    } else if (request instanceof MemberDisconnected || request instanceof ReleaseHeartbeat) {
-      tellPresent(request, nowMs, output);
-    } else if (request instanceof PatternsMatched matched) {
-      matched.taken().complete(null);
-      if (consumer.isPresent()) {
-        consumer.handle(request, nowMs, output);
+    switch (request) {
+      case CommitOffsets commit -> offsets.commit(commit, validator(), nowMs, output);
+      case FetchOffsets fetch -> offsets.fetch(fetch, validator(), output);
+      case DeleteOffsets delete -> offsets.delete(delete, validator(), output);
+      case DeleteGroup delete -> delete(delete, output);
+      case DescribeClassicGroup describe -> describe(describe, nowMs, output);
+      case ListGroup list -> {
+        GroupListing listing = listing();
+        output.answerNow(list.reply(), listing == null ? List.of() : List.of(listing));
       }
-    } else {
-      handleByType(request, nowMs, output);
+      case MemberDisconnected _, ReleaseHeartbeat _ -> tellPresent(request, nowMs, output);
+      case PatternsMatched matched -> {
+        matched.taken().complete(null);
+        if (consumer.isPresent()) {
+          consumer.handle(request, nowMs, output);
+        }
+      }
+      default -> handleByType(request, nowMs, output);
     }
     noteMembers(nowMs);
     scheduleExpiry(output);

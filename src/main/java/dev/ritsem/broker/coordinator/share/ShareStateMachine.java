@@ -107,24 +107,24 @@ public final class ShareStateMachine
   @Override
   public void handle(
       ShareStateRequest request, long nowMs, StateMachineOutput<ShareStateEvent> output) {
-    if (request instanceof WriteShareState write) {
-      write(write, nowMs, output);
-    } else if (request instanceof ReadShareState read) {
-      read(read, nowMs, output);
-    } else if (request instanceof DescribeShareState describe) {
-      output.answer(describe.reply(), stored == null ? ShareState.NONE : present().state());
-    } else if (request instanceof InitializeShareState initialize) {
-      initialize(initialize, nowMs, output);
-    } else if (request instanceof DeleteShareState delete) {
-      if (stored != null) {
-        output.append(new ShareStateRemoved(key));
+    switch (request) {
+      case WriteShareState write -> write(write, nowMs, output);
+      case ReadShareState read -> read(read, nowMs, output);
+      case DescribeShareState describe ->
+          output.answer(describe.reply(), stored == null ? ShareState.NONE : present().state());
+      case InitializeShareState initialize -> initialize(initialize, nowMs, output);
+      case DeleteShareState delete -> {
+        if (stored != null) {
+          output.append(new ShareStateRemoved(key));
+        }
+        output.answer(delete.reply(), ErrorCode.NONE, failure -> failure);
       }
-      output.answer(delete.reply(), ErrorCode.NONE, failure -> failure);
-    } else if (request instanceof RewriteShareState rewrite) {
-      if (stored != null) {
-        snapshot(present().state(), nowMs, output);
+      case RewriteShareState rewrite -> {
+        if (stored != null) {
+          snapshot(present().state(), nowMs, output);
+        }
+        output.answer(rewrite.reply(), ErrorCode.NONE, failure -> failure);
       }
-      output.answer(rewrite.reply(), ErrorCode.NONE, failure -> failure);
     }
   }
 

@@ -95,18 +95,18 @@ public final class TransactionStateMachine
       TransactionRequest request, long nowMs, StateMachineOutput<TransactionEvent> output) {
     rewriteIfInDoubt(output);
     try {
-      if (request instanceof InitTransaction init) {
-        markers.belongTo(init.reply().account());
-        initialize(init, nowMs, output);
-      } else if (request instanceof AddPartitions add) {
-        addOrVerify(add, nowMs, output);
-      } else if (request instanceof EndTransaction end) {
-        markers.belongTo(end.reply().account());
-        end(end, nowMs, output);
-      } else if (request instanceof MarkersWritten written) {
-        markersWritten(written, nowMs, output);
-      } else if (request instanceof DescribeTransaction describe) {
-        describe(describe, output);
+      switch (request) {
+        case InitTransaction init -> {
+          markers.belongTo(init.reply().account());
+          initialize(init, nowMs, output);
+        }
+        case AddPartitions add -> addOrVerify(add, nowMs, output);
+        case EndTransaction end -> {
+          markers.belongTo(end.reply().account());
+          end(end, nowMs, output);
+        }
+        case MarkersWritten written -> markersWritten(written, nowMs, output);
+        case DescribeTransaction describe -> describe(describe, output);
       }
     } catch (WireException refusal) {
       refuse(request, refusal, output);

@@ -144,7 +144,7 @@ final class SegmentCopy {
   void force() throws IOException {
     flush();
     target.writeIndexes();
-    target.setLastModifiedMs(sources.get(sources.size() - 1).lastModifiedMs());
+    target.setLastModifiedMs(sources.getLast().lastModifiedMs());
     target.force(true);
     close();
     target.unloadIndexes();

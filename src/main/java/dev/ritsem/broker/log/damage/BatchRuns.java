@@ -148,7 +148,7 @@ final class BatchRuns {
   }
 
   private @Nullable BatchRun runContinuedBy(RecordBatch header, int position) {
-    BatchRun last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+    BatchRun last = runs.isEmpty() ? null : runs.getLast();
     return last != null
             && last.endPosition() == position
             && last.nextOffset() == header.baseOffset()
@@ -166,7 +166,7 @@ final class BatchRuns {
       runs.set(runs.size() - 1, continued.joinedWith(run));
       return;
     }
-    BatchRun last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+    BatchRun last = runs.isEmpty() ? null : runs.getLast();
     boolean follows = last != null && last.touches(run) && last.mayPrecede(run);
     inOrder = run.isContradicted() ? 0 : follows ? inOrder + 1 : 1;
     runs.add(run);

@@ -51,14 +51,14 @@ public final class DamageMap {
 
   /** The offset after the last intact batch. */
   public long nextOffset() {
-    return intact.isEmpty() ? segmentBase : intact.get(intact.size() - 1).nextOffset();
+    return intact.isEmpty() ? segmentBase : intact.getLast().nextOffset();
   }
 
   /** Whether the intact batches use up the offsets of a closed segment before its bytes. */
   public boolean endsEarly() {
     return nextOffset() == bounds.endOffset()
         && !intact.isEmpty()
-        && intact.get(intact.size() - 1).endPosition() < bounds.sizeInBytes();
+        && intact.getLast().endPosition() < bounds.sizeInBytes();
   }
 
   /**
@@ -140,8 +140,8 @@ public final class DamageMap {
    */
   private List<BatchRun> believed(List<BatchRun> possible, boolean mayChooseAgain) {
     List<BatchRun> runs = new ArrayList<>(largestConsistent(possible));
-    if (!runs.isEmpty() && !mayBeLast(runs.get(runs.size() - 1))) {
-      runs.remove(runs.size() - 1);
+    if (!runs.isEmpty() && !mayBeLast(runs.getLast())) {
+      runs.removeLast();
     }
     if (between(runs).isEmpty()) {
       return List.copyOf(runs);

@@ -35,13 +35,11 @@ public final class LeaderEpochs {
   }
 
   private static void add(List<Entry> kept, Entry entry) {
-    if (entry.epoch() < 0
-        || (!kept.isEmpty() && entry.epoch() == kept.get(kept.size() - 1).epoch())) {
+    if (entry.epoch() < 0 || (!kept.isEmpty() && entry.epoch() == kept.getLast().epoch())) {
       return;
     }
-    while (!kept.isEmpty()
-        && conflicts(kept.get(kept.size() - 1), entry.epoch(), entry.startOffset())) {
-      kept.remove(kept.size() - 1);
+    while (!kept.isEmpty() && conflicts(kept.getLast(), entry.epoch(), entry.startOffset())) {
+      kept.removeLast();
     }
     kept.add(entry);
   }
@@ -209,7 +207,7 @@ public final class LeaderEpochs {
   }
 
   private Entry last() {
-    return entries.get(entries.size() - 1);
+    return entries.getLast();
   }
 
   private static boolean conflicts(Entry older, int epoch, long startOffset) {

@@ -86,7 +86,7 @@ public final class LogFlusher {
 
   /** Whether closed segments wait for a flush. */
   public boolean lacksClosedSegments(PublishedView now) {
-    return now.segments().get(now.segments().size() - 1).baseOffset() > closedUpTo();
+    return now.segments().getLast().baseOffset() > closedUpTo();
   }
 
   /** See {@link Log#endOfFlushStep}. */
@@ -266,7 +266,7 @@ public final class LogFlusher {
 
   private void forceNames(Path directory, PublishedView view, int begun) throws IOException {
     List<Segment> segments = view.segments();
-    long newest = segments.get(segments.size() - 1).baseOffset();
+    long newest = segments.getLast().baseOffset();
     boolean first;
     synchronized (this) {
       if (newest <= namesForcedUpTo && !hasNewName) {

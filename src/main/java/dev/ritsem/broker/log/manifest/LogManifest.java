@@ -90,13 +90,12 @@ public record LogManifest(
 
   /** The leader epochs are known below this offset. A newer one may have begun at any later. */
   public long epochsEnd() {
-    return Math.max(
-        flushedOffset, epochs.isEmpty() ? 0 : epochs.get(epochs.size() - 1).offset() + 1);
+    return Math.max(flushedOffset, epochs.isEmpty() ? 0 : epochs.getLast().offset() + 1);
   }
 
   /** Where the segments begin that are not sealed yet. */
   public long sealedEnd() {
-    return segments.isEmpty() ? localStartOffset : segments.get(segments.size() - 1).endOffset();
+    return segments.isEmpty() ? localStartOffset : segments.getLast().endOffset();
   }
 
   /**

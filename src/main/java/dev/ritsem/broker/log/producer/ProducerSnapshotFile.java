@@ -211,7 +211,7 @@ public final class ProducerSnapshotFile {
     for (long i = 0; i < extent.batches(); i++) {
       ByteBuffer batch = batches.next(BATCH_BYTES);
       int next = batch.position() + BATCH_BYTES;
-      int unused = readNumber(batch, extent.producers(), file);
+      var _ = readNumber(batch, extent.producers(), file);
       batch.position(next);
     }
   }

@@ -266,7 +266,7 @@ public record PublishedView(
   }
 
   private Segment active() {
-    return segments.get(segments.size() - 1);
+    return segments.getLast();
   }
 
   /** About where an offset is in the active segment; -1 if it is not there. */

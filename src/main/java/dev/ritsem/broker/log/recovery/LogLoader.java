@@ -149,7 +149,7 @@ public final class LogLoader {
       logEndOffset = state.logStartOffset();
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
     }
-    long activeBaseOffset = segments.get(segments.size() - 1).baseOffset();
+    long activeBaseOffset = segments.getLast().baseOffset();
     if (Math.max(takeoverOffset, keptGapsEnd) > activeBaseOffset) {
       TakeoverMark.lowerTo(disk, directory, activeBaseOffset);
     }
@@ -265,7 +265,7 @@ public final class LogLoader {
           disk, directory.resolve(LogFileNames.LEADER_EPOCHS), LeaderEpochFile.text(known));
     }
     List<String> copyMarks = CopyMark.restore(disk, directory, files, state.manifest());
-    Segment active = segments.get(segments.size() - 1);
+    Segment active = segments.getLast();
     return new LoadedLog(
         segments,
         active.openForAppends(),
@@ -324,7 +324,7 @@ public final class LogLoader {
    */
   private long closedUpTo() {
     if (state.cleanShutdown()) {
-      return segments.get(segments.size() - 1).baseOffset();
+      return segments.getLast().baseOffset();
     }
     return segments.get(floor(state.recoveryPoint() - 1)).baseOffset();
   }
@@ -424,7 +424,7 @@ public final class LogLoader {
     if (segments.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    Segment last = segments.get(segments.size() - 1);
+    Segment last = segments.getLast();
     markUnknownGaps(last, files);
     last.setMayHaveGaps(gaps.covers(last));
     int recoverFrom;
@@ -529,7 +529,7 @@ public final class LogLoader {
         setAside.addTail(segment, logEndOffset);
       }
     }
-    Segment last = segments.get(segments.size() - 1);
+    Segment last = segments.getLast();
     if (!last.isSizeKnown()) {
       if (last.baseOffset() == logEndOffset) {
         // It has no offsets left to repair, and the new segment takes its name.
@@ -671,7 +671,7 @@ public final class LogLoader {
   /** Takes the segments from an index on out of the log, the last one first. */
   private void setAsideFrom(int index) throws IOException {
     while (segments.size() > index) {
-      Segment segment = segments.remove(segments.size() - 1);
+      Segment segment = segments.removeLast();
       setAside.addSegment(segment.file().path(), segment.baseOffset());
       segment.deleteIndexes();
     }

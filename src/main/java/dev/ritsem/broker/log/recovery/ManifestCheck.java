@@ -385,10 +385,10 @@ public final class ManifestCheck {
     if (bounds.compacted() && endsEarly(segment, damage, endOffset)) {
       damage = new ArrayList<>(SegmentVerifier.damageOf(segment, bounds.withoutGaps()));
     }
-    Damage last = damage.isEmpty() ? null : damage.get(damage.size() - 1);
+    Damage last = damage.isEmpty() ? null : damage.getLast();
     if (last != null && last.offsets().from() == endOffset) {
       // All batches are there; only the size of the file is unexpected.
-      damage.remove(damage.size() - 1);
+      damage.removeLast();
       segment.setSizeInBytes(last.position());
       setAside.addTail(segment, endOffset);
     } else if (last != null
@@ -414,7 +414,7 @@ public final class ManifestCheck {
    * appended to it. One of their gaps cannot be real then.
    */
   private boolean endsEarly(Segment segment, List<Damage> damage, long endOffset) {
-    Damage last = damage.isEmpty() ? null : damage.get(damage.size() - 1);
+    Damage last = damage.isEmpty() ? null : damage.getLast();
     SealedSegment known = sealed.get(segment.baseOffset());
     return last != null
         && last.offsets().from() == endOffset

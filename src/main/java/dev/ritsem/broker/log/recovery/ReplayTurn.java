@@ -153,7 +153,7 @@ public final class ReplayTurn implements AutoCloseable {
       // Null for a moment between two holders.
       ReplayTurn holder = line.holders.get(logDirectory);
       if (holder == null) {
-        boolean unused = admitted.await(line.notice.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = admitted.await(line.notice.toNanos(), TimeUnit.NANOSECONDS);
       } else {
         awaitEndOf(holder);
       }

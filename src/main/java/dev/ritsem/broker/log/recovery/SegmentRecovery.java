@@ -143,9 +143,7 @@ final class SegmentRecovery {
       segment.file().release();
     }
     segment.health().verified(kept);
-    if (!kept.isEmpty()
-        && kept.get(kept.size() - 1).endPosition() == size
-        && !segment.health().isSealed()) {
+    if (!kept.isEmpty() && kept.getLast().endPosition() == size && !segment.health().isSealed()) {
       segment.sizeIsUnknown();
     }
     return size;

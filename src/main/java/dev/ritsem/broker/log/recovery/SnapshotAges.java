@@ -49,7 +49,7 @@ public final class SnapshotAges {
       return;
     }
     try {
-      long appendedMs = segments.get(segments.size() - 1).lastModifiedMs();
+      long appendedMs = segments.getLast().lastModifiedMs();
       disk.setLastModifiedMs(snapshots.at(logEndOffset), appendedMs);
     } catch (NoSuchFileException removed) {
       // The snapshot keeps its own time, which is later.

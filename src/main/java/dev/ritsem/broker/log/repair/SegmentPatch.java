@@ -530,7 +530,7 @@ public final class SegmentPatch {
    */
   private void keepUncoveredBatches(Path records) throws IOException {
     List<Segment> segments = log.published().segments();
-    Segment last = segments.get(segments.size() - 1);
+    Segment last = segments.getLast();
     if (last.baseOffset() == endOffset
         && last.sizeInBytes() == 0
         && skippedFrom == Long.MAX_VALUE

@@ -149,7 +149,7 @@ public final class IndexChecksums {
 
   /** Like {@link #write}, unless only the active segment has changed, which a crash recovers. */
   public void writeAfterLoad(List<Segment> segments) throws IOException {
-    Segment active = segments.get(segments.size() - 1);
+    Segment active = segments.getLast();
     if (active.hasForeignIndexes()
         || !linesOf(segments)
             .headMap(active.baseOffset())
@@ -165,7 +165,7 @@ public final class IndexChecksums {
   public void writeAtRoll(List<Segment> segments) throws IOException {
     rollsSinceWrite++;
     if (rollsSinceWrite > segments.size() / LINES_PER_ROLL
-        || segments.get(segments.size() - 1).sizeInBytes() >= TINY_SEGMENT_BYTES) {
+        || segments.getLast().sizeInBytes() >= TINY_SEGMENT_BYTES) {
       write(segments);
     }
   }

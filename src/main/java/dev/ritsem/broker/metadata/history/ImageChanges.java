@@ -317,22 +317,20 @@ public final class ImageChanges {
 
   /** Whom a change of permissions, passwords or quotas is about. */
   private static Stream<String> owner(MetadataEvent event) {
-    if (event instanceof AclEvent change) {
-      return Stream.of(change.acl().principal());
-    }
-    if (event instanceof ScramEvent.ScramCredentialSet change) {
-      return Stream.of(
-          "%s (%s)".formatted(change.credential().user(), change.credential().mechanism()));
-    }
-    if (event instanceof ScramEvent.ScramCredentialRemoved change) {
-      return Stream.of("%s (%s)".formatted(change.user(), change.mechanism()));
-    }
-    if (event instanceof ClientQuotasChanged change) {
-      QuotaEntity entity = change.entity();
-      return Stream.of(entity.user(), entity.clientId(), entity.ip())
-          .filter(Objects::nonNull)
-          .map(name -> name.equals(QuotaEntity.DEFAULT) ? "all others" : name);
-    }
-    return Stream.empty();
+    return switch (event) {
+      case AclEvent change -> Stream.of(change.acl().principal());
+      case ScramEvent.ScramCredentialSet change ->
+          Stream.of(
+              "%s (%s)".formatted(change.credential().user(), change.credential().mechanism()));
+      case ScramEvent.ScramCredentialRemoved change ->
+          Stream.of("%s (%s)".formatted(change.user(), change.mechanism()));
+      case ClientQuotasChanged change -> {
+        QuotaEntity entity = change.entity();
+        yield Stream.of(entity.user(), entity.clientId(), entity.ip())
+            .filter(Objects::nonNull)
+            .map(name -> name.equals(QuotaEntity.DEFAULT) ? "all others" : name);
+      }
+      default -> Stream.empty();
+    };
   }
 }

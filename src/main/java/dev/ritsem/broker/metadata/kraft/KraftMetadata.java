@@ -82,38 +82,34 @@ final class KraftMetadata {
   }
 
   private void change(KraftRecord record) {
-    if (record instanceof KraftRecord.PartitionChange change) {
-      KraftTopic topic = topic(change.topic());
-      Partition partition = topic.partitions().get(change.partition());
-      if (partition == null) {
-        throw new KraftFormatException(
-            "found a change to unknown partition %s-%s"
-                .formatted(topic.name(), change.partition()));
+    switch (record) {
+      case KraftRecord.PartitionChange change -> {
+        KraftTopic topic = topic(change.topic());
+        Partition partition = topic.partitions().get(change.partition());
+        if (partition == null) {
+          throw new KraftFormatException(
+              "found a change to unknown partition %s-%s"
+                  .formatted(topic.name(), change.partition()));
+        }
+        topic.partitions().put(change.partition(), changed(partition, change));
       }
-      topic.partitions().put(change.partition(), changed(partition, change));
-    } else if (record instanceof Partition partition) {
-      topic(partition.topic()).partitions().put(partition.partition(), partition);
-    } else if (record instanceof KraftRecord.Topic topic) {
-      topics.put(topic.id(), new KraftTopic(topic.name(), topic.id(), new TreeMap<>()));
-    } else if (record instanceof KraftRecord.RemoveTopic removed) {
-      configs.remove(new ConfigResource(TOPIC, topic(removed.id()).name()));
-      topics.remove(removed.id());
-    } else if (record instanceof KraftRecord.ClearElr cleared) {
-      clearEligibleLeaders(cleared.topic());
-    } else if (record instanceof KraftRecord.Config config) {
-      change(config);
-    } else if (record instanceof KraftRecord.FeatureLevel feature) {
-      put(features, feature.name(), feature.level() == 0 ? null : feature.level());
-    } else if (record instanceof KraftRecord.ProducerIds ids) {
-      nextProducerId = ids.nextProducerId();
-    } else if (record instanceof RegisterBroker broker) {
-      brokers.put(broker.broker(), broker);
-    } else if (record instanceof KraftRecord.UnregisterBroker broker) {
-      brokers.remove(broker.broker());
-    } else if (record instanceof KraftRecord.ZkMigrationState state) {
-      zkMigration = state.state();
-    } else {
-      changeAccess(record);
+      case Partition partition ->
+          topic(partition.topic()).partitions().put(partition.partition(), partition);
+      case KraftRecord.Topic topic ->
+          topics.put(topic.id(), new KraftTopic(topic.name(), topic.id(), new TreeMap<>()));
+      case KraftRecord.RemoveTopic removed -> {
+        configs.remove(new ConfigResource(TOPIC, topic(removed.id()).name()));
+        topics.remove(removed.id());
+      }
+      case KraftRecord.ClearElr cleared -> clearEligibleLeaders(cleared.topic());
+      case KraftRecord.Config config -> change(config);
+      case KraftRecord.FeatureLevel feature ->
+          put(features, feature.name(), feature.level() == 0 ? null : feature.level());
+      case KraftRecord.ProducerIds ids -> nextProducerId = ids.nextProducerId();
+      case RegisterBroker broker -> brokers.put(broker.broker(), broker);
+      case KraftRecord.UnregisterBroker broker -> brokers.remove(broker.broker());
+      case KraftRecord.ZkMigrationState state -> zkMigration = state.state();
+      default -> changeAccess(record);
     }
   }
 

@@ -29,51 +29,52 @@ final class KraftRecordWriter {
    */
   static ByteBuffer write(KraftRecord record) {
     FieldWriter out = new FieldWriter(/* flexible= */ true);
-    if (record instanceof FeatureLevel feature) {
-      begin(out, 12, 0).string(feature.name()).int16(feature.level());
-    } else if (record instanceof Topic topic) {
-      begin(out, 2, 0).string(topic.name()).uuid(topic.id());
-    } else if (record instanceof Partition partition) {
-      write(begin(out, 3, 1), partition);
-    } else if (record instanceof Config config) {
-      begin(out, 4, 0)
-          .int8(config.resourceType())
-          .string(config.resourceName())
-          .string(config.name())
-          .string(config.value());
-    } else if (record instanceof AccessControlEntry acl) {
-      begin(out, 18, 0)
-          .uuid(acl.id())
-          .int8(acl.resourceType())
-          .string(acl.resourceName())
-          .int8(acl.patternType())
-          .string(acl.principal())
-          .string(acl.host())
-          .int8(acl.operation())
-          .int8(acl.permission());
-    } else if (record instanceof UserScramCredential user) {
-      begin(out, 11, 0)
-          .string(user.name())
-          .int8(user.mechanism())
-          .bytes(decoded(user.salt()))
-          .bytes(decoded(user.storedKey()))
-          .bytes(decoded(user.serverKey()))
-          .int32(user.iterations());
-    } else if (record instanceof ClientQuota quota) {
-      write(begin(out, 14, 0), quota);
-    } else if (record instanceof DelegationToken token) {
-      begin(out, 10, 0)
-          .string(token.owner())
-          .string(token.requester())
-          .strings(token.renewers())
-          .int64(token.issuedMs())
-          .int64(token.maxMs())
-          .int64(token.expiryMs())
-          .string(token.tokenId());
-    } else if (record instanceof ProducerIds ids) {
-      begin(out, 15, 0).int32(ids.broker()).int64(ids.brokerEpoch()).int64(ids.nextProducerId());
-    } else {
-      throw new IllegalArgumentException("unsupported record in an initial snapshot: " + record);
+    switch (record) {
+      case FeatureLevel feature -> begin(out, 12, 0).string(feature.name()).int16(feature.level());
+      case Topic topic -> begin(out, 2, 0).string(topic.name()).uuid(topic.id());
+      case Partition partition -> write(begin(out, 3, 1), partition);
+      case Config config ->
+          begin(out, 4, 0)
+              .int8(config.resourceType())
+              .string(config.resourceName())
+              .string(config.name())
+              .string(config.value());
+      case AccessControlEntry acl ->
+          begin(out, 18, 0)
+              .uuid(acl.id())
+              .int8(acl.resourceType())
+              .string(acl.resourceName())
+              .int8(acl.patternType())
+              .string(acl.principal())
+              .string(acl.host())
+              .int8(acl.operation())
+              .int8(acl.permission());
+      case UserScramCredential user ->
+          begin(out, 11, 0)
+              .string(user.name())
+              .int8(user.mechanism())
+              .bytes(decoded(user.salt()))
+              .bytes(decoded(user.storedKey()))
+              .bytes(decoded(user.serverKey()))
+              .int32(user.iterations());
+      case ClientQuota quota -> write(begin(out, 14, 0), quota);
+      case DelegationToken token ->
+          begin(out, 10, 0)
+              .string(token.owner())
+              .string(token.requester())
+              .strings(token.renewers())
+              .int64(token.issuedMs())
+              .int64(token.maxMs())
+              .int64(token.expiryMs())
+              .string(token.tokenId());
+      case ProducerIds ids ->
+          begin(out, 15, 0)
+              .int32(ids.broker())
+              .int64(ids.brokerEpoch())
+              .int64(ids.nextProducerId());
+      default ->
+          throw new IllegalArgumentException(
+              "unsupported record in an initial snapshot: " + record);
     }
     return ByteBuffer.wrap(out.endOfStructure().toBytes());
   }

@@ -58,38 +58,40 @@ sealed interface JournalCommand {
   default ByteBuffer encode() {
     byte[] id = persistenceId().getBytes(StandardCharsets.UTF_8);
     ByteBuffer bytes = ByteBuffer.allocate(1 + Integer.BYTES + id.length + fieldBytes());
-    if (this instanceof WriteEvents write) {
-      begin(bytes, WriteEvents.KIND, id).putInt(write.events().size());
-      for (Event event : write.events()) {
-        putBytes(bytes.putLong(event.sequenceNr()), event.bytes());
+    switch (this) {
+      case WriteEvents write -> {
+        begin(bytes, WriteEvents.KIND, id).putInt(write.events().size());
+        for (Event event : write.events()) {
+          putBytes(bytes.putLong(event.sequenceNr()), event.bytes());
+        }
       }
-    } else if (this instanceof DeleteEvents delete) {
-      begin(bytes, DeleteEvents.KIND, id).putLong(delete.toSequenceNr());
-    } else if (this instanceof SaveSnapshot save) {
-      putKey(begin(bytes, SaveSnapshot.KIND, id), save.key());
-      putBytes(bytes, save.bytes());
-    } else if (this instanceof DeleteSnapshots delete) {
-      begin(bytes, DeleteSnapshots.KIND, id).putInt(delete.keys().size());
-      delete.keys().forEach(key -> putKey(bytes, key));
+      case DeleteEvents delete ->
+          begin(bytes, DeleteEvents.KIND, id).putLong(delete.toSequenceNr());
+      case SaveSnapshot save -> {
+        putKey(begin(bytes, SaveSnapshot.KIND, id), save.key());
+        putBytes(bytes, save.bytes());
+      }
+      case DeleteSnapshots delete -> {
+        begin(bytes, DeleteSnapshots.KIND, id).putInt(delete.keys().size());
+        delete.keys().forEach(key -> putKey(bytes, key));
+      }
     }
     return bytes.flip();
   }
 
   private int fieldBytes() {
-    if (this instanceof WriteEvents write) {
-      int bytes = Integer.BYTES;
-      for (Event event : write.events()) {
-        bytes = Math.addExact(bytes, Long.BYTES + Integer.BYTES + event.bytes().remaining());
+    return switch (this) {
+      case WriteEvents write -> {
+        int bytes = Integer.BYTES;
+        for (Event event : write.events()) {
+          bytes = Math.addExact(bytes, Long.BYTES + Integer.BYTES + event.bytes().remaining());
+        }
+        yield bytes;
       }
-      return bytes;
-    }
-    if (this instanceof SaveSnapshot save) {
-      return 2 * Long.BYTES + Integer.BYTES + save.bytes().remaining();
-    }
-    if (this instanceof DeleteSnapshots delete) {
-      return Integer.BYTES + delete.keys().size() * 2 * Long.BYTES;
-    }
-    return Long.BYTES;
+      case SaveSnapshot save -> 2 * Long.BYTES + Integer.BYTES + save.bytes().remaining();
+      case DeleteSnapshots delete -> Integer.BYTES + delete.keys().size() * 2 * Long.BYTES;
+      default -> Long.BYTES;
+    };
   }
 
   private static ByteBuffer begin(ByteBuffer target, byte kind, byte[] id) {

@@ -161,17 +161,17 @@ final class JournalContents {
     JournalCommand command = JournalCommand.decode(joined(parts));
     parts.clear();
     Contents contents = ids.computeIfAbsent(command.persistenceId(), id -> new Contents());
-    if (command instanceof WriteEvents write) {
-      write.events().forEach(event -> add(contents, event, place));
-    } else if (command instanceof DeleteEvents delete) {
-      delete(contents, delete.toSequenceNr());
-    } else if (command instanceof SaveSnapshot save) {
-      replace(contents, save.key().sequenceNr(), new Snapshot(save.key(), place));
-    } else if (command instanceof DeleteSnapshots delete) {
-      for (SnapshotKey key : delete.keys()) {
-        Snapshot there = contents.snapshots.get(key.sequenceNr());
-        if (there != null && there.key().equals(key)) {
-          replace(contents, key.sequenceNr(), null);
+    switch (command) {
+      case WriteEvents write -> write.events().forEach(event -> add(contents, event, place));
+      case DeleteEvents delete -> delete(contents, delete.toSequenceNr());
+      case SaveSnapshot save ->
+          replace(contents, save.key().sequenceNr(), new Snapshot(save.key(), place));
+      case DeleteSnapshots delete -> {
+        for (SnapshotKey key : delete.keys()) {
+          Snapshot there = contents.snapshots.get(key.sequenceNr());
+          if (there != null && there.key().equals(key)) {
+            replace(contents, key.sequenceNr(), null);
+          }
         }
       }
     }

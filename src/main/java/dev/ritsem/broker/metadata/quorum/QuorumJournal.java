@@ -194,7 +194,7 @@ public final class QuorumJournal extends AsyncWriteJournal {
               if (page.isEmpty() || page.size() == countLeft) {
                 return CompletableFuture.completedFuture(null);
               }
-              long next = page.get(page.size() - 1).sequenceNr() + 1;
+              long next = page.getLast().sequenceNr() + 1;
               return replay(replay, next, countLeft - page.size());
             },
             executor);

@@ -181,26 +181,17 @@ final class VoterCore {
 
   void receive(ToVoter message, long nowMs) throws IOException {
     finishRepair();
-    if (message instanceof AppendRequest append) {
-      onAppendRequest(append, nowMs);
-    } else if (message instanceof VoteRequest request) {
-      onVoteRequest(request, nowMs);
-    } else if (message instanceof PreVoteRequest request) {
-      onPreVoteRequest(request, nowMs);
-    } else if (message instanceof Resignation resignation) {
-      onResignation(resignation);
-    } else if (message instanceof LogTailRequest read) {
-      onLogTailRequest(read);
-    } else if (message instanceof CatchUpRequest request) {
-      onCatchUpRequest(request, nowMs);
-    } else if (message instanceof CommittedEntriesRequest request) {
-      onCommittedEntriesRequest(request);
-    } else if (message instanceof CommittedEntriesResponse response) {
-      onCommittedEntriesResponse(response, nowMs);
-    } else if (message instanceof RepairRequest request) {
-      onRepairRequest(request);
-    } else if (message instanceof RepairResponse response) {
-      onRepairResponse(response);
+    switch (message) {
+      case AppendRequest append -> onAppendRequest(append, nowMs);
+      case VoteRequest request -> onVoteRequest(request, nowMs);
+      case PreVoteRequest request -> onPreVoteRequest(request, nowMs);
+      case Resignation resignation -> onResignation(resignation);
+      case LogTailRequest read -> onLogTailRequest(read);
+      case CatchUpRequest request -> onCatchUpRequest(request, nowMs);
+      case CommittedEntriesRequest request -> onCommittedEntriesRequest(request);
+      case CommittedEntriesResponse response -> onCommittedEntriesResponse(response, nowMs);
+      case RepairRequest request -> onRepairRequest(request);
+      case RepairResponse response -> onRepairResponse(response);
     }
   }
 
@@ -446,7 +437,7 @@ final class VoterCore {
     if (entries.isEmpty() || entries.get(0).index() > committed + 1) {
       return;
     }
-    long last = entries.get(entries.size() - 1).index();
+    long last = entries.getLast().index();
     if (last > committed) {
       // Committed entries are skipped, so that they are never replaced.
       appendMissing(entries.stream().filter(entry -> entry.index() > committed).toList(), last);

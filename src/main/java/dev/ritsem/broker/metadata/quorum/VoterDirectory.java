@@ -154,7 +154,7 @@ final class VoterDirectory {
     try {
       List<Found> found = new ArrayList<>();
       boolean whole = segment.recover(end.epoch(), found);
-      LogEnd reached = found.isEmpty() ? end : LogEnd.of(found.get(found.size() - 1).entry());
+      LogEnd reached = found.isEmpty() ? end : LogEnd.of(found.getLast().entry());
       // A segment is flushed before the next one is created, and before its end is recorded.
       if (!whole && (!isLast || state == null || reached.isBefore(flushed()))) {
         throw segment.damagedAt(segment.sizeInBytes());

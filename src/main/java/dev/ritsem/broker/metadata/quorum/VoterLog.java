@@ -361,7 +361,7 @@ final class VoterLog implements AutoCloseable {
     try {
       // Newest first, before any other write: after a crash the log has no gap.
       while (last() != first.segment()) {
-        segments.remove(segments.size() - 1).delete();
+        segments.removeLast().delete();
       }
       disk.forceDirectory(directory);
       first.segment().truncate(first.position());
@@ -547,7 +547,7 @@ final class VoterLog implements AutoCloseable {
   }
 
   private VoterSegment last() {
-    return segments.get(segments.size() - 1);
+    return segments.getLast();
   }
 
   private BrokenLogException markBroken(String reason, IOException cause) {

@@ -251,21 +251,19 @@ final class WriterCore {
   }
 
   void receive(ToWriter message, long nowMs) {
-    if (message instanceof Rejection rejection) {
-      onRejection(rejection, nowMs);
-    } else if (message instanceof AppendResponse appended) {
-      if (phase instanceof Writing writing
-          && isCurrent(appended.writer(), appended.epoch(), writing.writerEpoch().epoch())) {
-        writing.writerEpoch().onAppendResponse(appended, nowMs);
+    switch (message) {
+      case Rejection rejection -> onRejection(rejection, nowMs);
+      case AppendResponse appended -> {
+        if (phase instanceof Writing writing
+            && isCurrent(appended.writer(), appended.epoch(), writing.writerEpoch().epoch())) {
+          writing.writerEpoch().onAppendResponse(appended, nowMs);
+        }
       }
-    } else if (message instanceof VoteResponse vote) {
-      onVoteResponse(vote, vote.end(), nowMs);
-    } else if (message instanceof IncompleteVoteResponse incomplete) {
-      onVoteResponse(incomplete.vote(), incomplete.flushed(), nowMs);
-    } else if (message instanceof LogTailResponse tail) {
-      onLogTailResponse(tail, nowMs);
-    } else if (message instanceof PreVoteResponse response) {
-      onPreVoteResponse(response, nowMs);
+      case VoteResponse vote -> onVoteResponse(vote, vote.end(), nowMs);
+      case IncompleteVoteResponse incomplete ->
+          onVoteResponse(incomplete.vote(), incomplete.flushed(), nowMs);
+      case LogTailResponse tail -> onLogTailResponse(tail, nowMs);
+      case PreVoteResponse response -> onPreVoteResponse(response, nowMs);
     }
   }
 

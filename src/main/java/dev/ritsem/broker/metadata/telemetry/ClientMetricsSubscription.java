@@ -124,6 +124,6 @@ public record ClientMetricsSubscription(String name, Map<String, String> configs
           "Invalid value %s for %s, interval must be between 100 and 3600000 (1 hour)"
               .formatted(interval, INTERVAL_MS));
     }
-    var unused = match();
+    var _ = match();
   }
 }

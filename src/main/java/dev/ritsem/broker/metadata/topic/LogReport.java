@@ -98,7 +98,7 @@ public record LogReport(
 
   /** The leader epoch of the last record; -1 for an empty log. */
   int lastEpoch() {
-    return epochs.isEmpty() ? -1 : epochs.get(epochs.size() - 1).leaderEpoch();
+    return epochs.isEmpty() ? -1 : epochs.getLast().leaderEpoch();
   }
 
   /**

@@ -512,7 +512,7 @@ public final class FollowerFetchSession {
 
   private void waitForMoreProgress() {
     if (!closed) {
-      Waiter unused = outbound.after(PROGRESS_AFTER_MS, takeProgressed);
+      var _ = outbound.after(PROGRESS_AFTER_MS, takeProgressed);
     }
   }
 

@@ -148,7 +148,7 @@ public final class LeaderLinkCore implements LeaderLink {
 
   private void holdBack(LinkedPartition following, FollowerFetchRequest fetch) {
     following.hold(fetch);
-    Waiter unused =
+    Waiter _ =
         transport.after(
             ReplicationThrottle.AGAIN_MS,
             () -> {

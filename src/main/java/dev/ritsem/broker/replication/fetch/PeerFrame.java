@@ -395,7 +395,7 @@ public sealed interface PeerFrame {
   }
 
   private static PeerFrame readPing(ByteBuffer frame) {
-    ByteBuffer unused = exactly(frame, PING_BYTES);
+    var _ = exactly(frame, PING_BYTES);
     return Ping.INSTANCE;
   }
 
@@ -464,50 +464,58 @@ public sealed interface PeerFrame {
 
   /** Writes an answer with its length, but without its payload, which follows. */
   static void writeAnswer(ByteBuffer to, long fetchId, FollowerFetchResponse answer) {
-    if (answer instanceof FollowerFetchResponse.Records records) {
-      writeRecords(to, fetchId, records);
-    } else if (answer instanceof FollowerFetchResponse.StreamEnded) {
-      to.putInt(STREAM_ENDED_BYTES).put(STREAM_ENDED).putLong(fetchId).putInt(answer.leaderEpoch());
-    } else if (answer instanceof FollowerFetchResponse.StartMoved moved) {
-      to.putInt(START_MOVED_BYTES)
-          .put(START_MOVED)
-          .putLong(fetchId)
-          .putInt(moved.leaderEpoch())
-          .putLong(moved.highWatermark())
-          .putLong(moved.logStartOffset());
-    } else if (answer instanceof FollowerFetchResponse.Restart restart) {
-      to.putInt(Math.addExact(RESTART_BYTES, restart.start().state().remaining()))
-          .put(RESTART)
-          .putLong(fetchId)
-          .putInt(restart.leaderEpoch())
-          .putLong(restart.start().logStartOffset())
-          .putLong(restart.start().startOffset());
-    } else if (answer instanceof FollowerFetchResponse.Diverging diverging) {
-      to.putInt(DIVERGING_BYTES)
-          .put(DIVERGING)
-          .putLong(fetchId)
-          .putInt(diverging.leaderEpoch())
-          .putInt(diverging.epoch())
-          .putLong(diverging.endOffset());
-    } else if (answer instanceof FollowerFetchResponse.Unverifiable) {
-      to.putInt(UNVERIFIABLE_BYTES).put(UNVERIFIABLE).putLong(fetchId).putInt(answer.leaderEpoch());
-    } else if (answer instanceof FollowerFetchResponse.Purged purged) {
-      to.putInt(PURGED_BYTES).put(PURGED).putLong(fetchId).putInt(purged.leaderEpoch());
-      writePurgeMark(to, purged.mark());
-    } else if (answer instanceof FollowerFetchResponse.Digest found) {
-      to.putInt(DIGEST_BYTES).put(DIGEST).putLong(fetchId).putInt(found.leaderEpoch());
-      writeOffsets(to, found.digest().offsets())
-          .putLong(found.digest().copiedFrom())
-          .putLong(found.digest().keysEnd())
-          .put((byte) (found.digest().wasCompacted() ? 1 : 0))
-          .putLong(found.digest().compactedBefore())
-          .putLong(found.digest().value());
-    } else if (answer instanceof FollowerFetchResponse.Refused refused) {
-      to.putInt(REFUSED_BYTES)
-          .put(REFUSED)
-          .putLong(fetchId)
-          .putInt(refused.leaderEpoch())
-          .putShort(refused.error().code());
+    switch (answer) {
+      case FollowerFetchResponse.Records records -> writeRecords(to, fetchId, records);
+      case FollowerFetchResponse.StreamEnded _ ->
+          to.putInt(STREAM_ENDED_BYTES)
+              .put(STREAM_ENDED)
+              .putLong(fetchId)
+              .putInt(answer.leaderEpoch());
+      case FollowerFetchResponse.StartMoved moved ->
+          to.putInt(START_MOVED_BYTES)
+              .put(START_MOVED)
+              .putLong(fetchId)
+              .putInt(moved.leaderEpoch())
+              .putLong(moved.highWatermark())
+              .putLong(moved.logStartOffset());
+      case FollowerFetchResponse.Restart restart ->
+          to.putInt(Math.addExact(RESTART_BYTES, restart.start().state().remaining()))
+              .put(RESTART)
+              .putLong(fetchId)
+              .putInt(restart.leaderEpoch())
+              .putLong(restart.start().logStartOffset())
+              .putLong(restart.start().startOffset());
+      case FollowerFetchResponse.Diverging diverging ->
+          to.putInt(DIVERGING_BYTES)
+              .put(DIVERGING)
+              .putLong(fetchId)
+              .putInt(diverging.leaderEpoch())
+              .putInt(diverging.epoch())
+              .putLong(diverging.endOffset());
+      case FollowerFetchResponse.Unverifiable _ ->
+          to.putInt(UNVERIFIABLE_BYTES)
+              .put(UNVERIFIABLE)
+              .putLong(fetchId)
+              .putInt(answer.leaderEpoch());
+      case FollowerFetchResponse.Purged purged -> {
+        to.putInt(PURGED_BYTES).put(PURGED).putLong(fetchId).putInt(purged.leaderEpoch());
+        writePurgeMark(to, purged.mark());
+      }
+      case FollowerFetchResponse.Digest found -> {
+        to.putInt(DIGEST_BYTES).put(DIGEST).putLong(fetchId).putInt(found.leaderEpoch());
+        writeOffsets(to, found.digest().offsets())
+            .putLong(found.digest().copiedFrom())
+            .putLong(found.digest().keysEnd())
+            .put((byte) (found.digest().wasCompacted() ? 1 : 0))
+            .putLong(found.digest().compactedBefore())
+            .putLong(found.digest().value());
+      }
+      case FollowerFetchResponse.Refused refused ->
+          to.putInt(REFUSED_BYTES)
+              .put(REFUSED)
+              .putLong(fetchId)
+              .putInt(refused.leaderEpoch())
+              .putShort(refused.error().code());
     }
   }
 

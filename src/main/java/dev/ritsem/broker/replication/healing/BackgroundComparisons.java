@@ -251,7 +251,7 @@ final class BackgroundComparisons extends AbstractBehavior<BackgroundComparisons
   private void confirm(TopicIdPartition id, @Nullable OffsetRange equal) {
     ReplicaHandle replica = parts.replica(id);
     if (equal != null && replica != null && hasCopies(id)) {
-      CompletionStage<?> unused =
+      CompletionStage<?> _ =
           replica.runOnLog(
               "the confirmation of copied records", log -> log.copyMark().confirm(equal));
     }

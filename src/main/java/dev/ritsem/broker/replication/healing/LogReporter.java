@@ -229,8 +229,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
       return damage;
     }
     List<OffsetRange> merged = new ArrayList<>(damage.subList(0, LogReport.ENTRIES_MAX - 1));
-    merged.add(
-        new OffsetRange(damage.get(merged.size()).from(), damage.get(damage.size() - 1).to()));
+    merged.add(new OffsetRange(damage.get(merged.size()).from(), damage.getLast().to()));
     return merged;
   }
 

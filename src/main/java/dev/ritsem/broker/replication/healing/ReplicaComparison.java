@@ -254,26 +254,29 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
   }
 
   private Behavior<Command> proceed(Round round, ComparisonCore.Next next) {
-    if (next instanceof ComparisonCore.Repeat repeat) {
-      timers.startSingleTimer(new RoundDue(), repeat.pauses() ? RETRY_DELAY : Duration.ZERO);
-      return this;
-    }
-    if (next instanceof ComparisonCore.Read read) {
-      return ask(round, read.replicas(), read);
-    }
-    if (next instanceof ComparisonCore.Conclude end) {
-      conclusion = end;
-      PartitionRegistration partition = round.partition();
-      ComparedDigests digests =
-          new ComparedDigests(
-              partition.leaderEpoch(), partition.removingReplicas(), end.offsets(), end.digests());
-      return partition.awaitsComparison()
-              && core.occasion() == Occasion.VERIFICATION
-              && digests.areEqual()
-          ? onObjectsDue(new ObjectsDue(partition, digests, -1, 0))
-          : conclude(partition, digests);
-    }
-    return finish(Result.failed(((ComparisonCore.GiveUp) next).reason()));
+    return switch (next) {
+      case ComparisonCore.Repeat repeat -> {
+        timers.startSingleTimer(new RoundDue(), repeat.pauses() ? RETRY_DELAY : Duration.ZERO);
+        yield this;
+      }
+      case ComparisonCore.Read read -> ask(round, read.replicas(), read);
+      case ComparisonCore.Conclude end -> {
+        conclusion = end;
+        PartitionRegistration partition = round.partition();
+        ComparedDigests digests =
+            new ComparedDigests(
+                partition.leaderEpoch(),
+                partition.removingReplicas(),
+                end.offsets(),
+                end.digests());
+        yield partition.awaitsComparison()
+                && core.occasion() == Occasion.VERIFICATION
+                && digests.areEqual()
+            ? onObjectsDue(new ObjectsDue(partition, digests, -1, 0))
+            : conclude(partition, digests);
+      }
+      default -> finish(Result.failed(((ComparisonCore.GiveUp) next).reason()));
+    };
   }
 
   /**
@@ -295,8 +298,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     }
     if (due.verifiedUpTo() < 0) {
       // After a failed DeleteRecords request, a replica can begin within this log's active segment.
-      var unused =
-          replica.runOnLog("a roll", open -> open.tiering().rollIfActiveBefore(comparedFrom));
+      var _ = replica.runOnLog("a roll", open -> open.tiering().rollIfActiveBefore(comparedFrom));
     }
     int stalls = verified > due.verifiedUpTo() ? 0 : due.stalls() + 1;
     if (stalls > STALLS_MAX) {

@@ -64,7 +64,7 @@ final class OpenFileChecks {
 
   private static void check(ReplicaHandle replica, Log log) {
     if (!ActiveFile.looksUnchanged(log)) {
-      var unused = replica.checkFiles();
+      var _ = replica.checkFiles();
     }
   }
 }

@@ -1,7 +1,6 @@
 package dev.ritsem.broker.replication.hosting;
 
 import akka.Done;
-import akka.actor.Cancellable;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
@@ -747,7 +746,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   /** On any thread. */
   private void after(Duration delay, Runnable task) {
     ActorSystem<Void> system = getContext().getSystem();
-    Cancellable unused = system.scheduler().scheduleOnce(delay, task, system.executionContext());
+    var _ = system.scheduler().scheduleOnce(delay, task, system.executionContext());
   }
 
   private void every(long intervalMs, Command command) {

@@ -90,10 +90,9 @@ final class JournalIndex {
 
   void apply(JournalEntry entry, Location location) {
     location.segment().persistenceIds().add(of(entry).persistenceId);
-    if (entry instanceof JournalEntry.Event event) {
-      apply(event, location);
-    } else if (entry instanceof JournalEntry.Deletion deletion) {
-      apply(deletion, location);
+    switch (entry) {
+      case JournalEntry.Event event -> apply(event, location);
+      case JournalEntry.Deletion deletion -> apply(deletion, location);
     }
   }
 

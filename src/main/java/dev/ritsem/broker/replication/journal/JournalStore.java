@@ -461,7 +461,7 @@ final class JournalStore implements AutoCloseable {
   }
 
   private JournalSegment last() {
-    return segments.get(segments.size() - 1);
+    return segments.getLast();
   }
 
   private void throwIfBroken() {

@@ -208,7 +208,7 @@ public class LocalJournal extends AsyncWriteJournal {
         replay.replayed().accept(serialization.deserialize(event.sequenceNr(), event.bytes()));
         next = event.sequenceNr() + 1;
       }
-      long last = page.isEmpty() ? replay.toSequenceNr() : page.get(page.size() - 1).sequenceNr();
+      long last = page.isEmpty() ? replay.toSequenceNr() : page.getLast().sequenceNr();
       long highest = store.get().highestSequenceNr(replay.persistenceId());
       if (page.isEmpty() && replay.countMax() > 0) {
         markLost(replay, next, Math.min(replay.toSequenceNr(), highest));

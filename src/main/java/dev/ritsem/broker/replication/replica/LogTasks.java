@@ -154,7 +154,7 @@ final class LogTasks {
   /** Drops the tasks that have not begun, also a flush that waits for its turn. */
   void forgetAll() {
     due.clear();
-    boolean unused = dropAwaitingTurn();
+    var _ = dropAwaitingTurn();
   }
 
   private boolean dropAwaitingTurn() {

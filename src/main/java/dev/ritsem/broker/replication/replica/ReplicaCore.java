@@ -100,38 +100,36 @@ final class ReplicaCore {
   }
 
   ReplicaState replay(ReplicaState state, ReplicaEvent event) {
-    if (event instanceof BecameLeader leader) {
-      return new ReplicaState(
-          new Leader(leader.leaderEpoch(), leader.isr()), leader.partitionEpoch(), state.log());
-    }
-    if (event instanceof BecameFollower follower) {
-      return new ReplicaState(
-          new Follower(follower.leaderEpoch(), follower.leader()),
-          follower.partitionEpoch(),
-          state.log());
-    }
-    if (event instanceof BecameOffline offline) {
-      return new ReplicaState(
-          new Offline(offline.leaderEpoch()), offline.partitionEpoch(), state.log());
-    }
-    if (event instanceof ReplicaEvent.LogChanged change) {
-      return new ReplicaState(state.role(), state.partitionEpoch(), changed(state.log(), change));
-    }
-    if (event instanceof ReplicaEvent.LogRebuilt rebuilt) {
-      return new ReplicaState(state.role(), state.partitionEpoch(), rebuilt.manifest());
-    }
-    if (event instanceof ReplicaEvent.EventsLost) {
+    return switch (event) {
+      case BecameLeader leader ->
+          new ReplicaState(
+              new Leader(leader.leaderEpoch(), leader.isr()), leader.partitionEpoch(), state.log());
+      case BecameFollower follower ->
+          new ReplicaState(
+              new Follower(follower.leaderEpoch(), follower.leader()),
+              follower.partitionEpoch(),
+              state.log());
+      case BecameOffline offline ->
+          new ReplicaState(
+              new Offline(offline.leaderEpoch()), offline.partitionEpoch(), state.log());
+      case ReplicaEvent.LogChanged change ->
+          new ReplicaState(state.role(), state.partitionEpoch(), changed(state.log(), change));
+      case ReplicaEvent.LogRebuilt rebuilt ->
+          new ReplicaState(state.role(), state.partitionEpoch(), rebuilt.manifest());
       // The replica has had a role, but batches may have newer leader epochs than the last known.
-      return new ReplicaState(
-          new Offline(LeaderEpoch.NONE),
-          Math.max(0, state.partitionEpoch()),
-          LogManifest.lost(state.logStartOffset()));
-    }
-    // Deleted. The role stays: after a restart an old image may assign it again.
-    return new ReplicaState(
-        state.role(),
-        state.partitionEpoch(),
-        LogManifest.startingAt(state.logStartOffset()).withGeneration(state.log().generation()));
+      case ReplicaEvent.EventsLost _ ->
+          new ReplicaState(
+              new Offline(LeaderEpoch.NONE),
+              Math.max(0, state.partitionEpoch()),
+              LogManifest.lost(state.logStartOffset()));
+      // The role stays: after a restart an old image may assign it again.
+      case ReplicaEvent.Deleted _ ->
+          new ReplicaState(
+              state.role(),
+              state.partitionEpoch(),
+              LogManifest.startingAt(state.logStartOffset())
+                  .withGeneration(state.log().generation()));
+    };
   }
 
   private ReplicaEvent decision(Assignment assignment) {

@@ -144,7 +144,7 @@ final class TruncatingBehavior extends AbstractBehavior<LogOwnerCommand> {
       actor.applyToFollower(command);
       return this;
     }
-    Behavior<LogOwnerCommand> unused = actor.receive(getContext(), message);
+    var _ = actor.receive(getContext(), message);
     return this;
   }
 }

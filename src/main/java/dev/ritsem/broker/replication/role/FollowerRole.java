@@ -497,22 +497,24 @@ public final class FollowerRole implements ReplicaRole {
   private void truncate(FollowerFetchResponse.Diverging response) {
     LogView before = log.view();
     Repair repair = FollowerTruncation.repair(before, response);
-    if (repair instanceof Repair.StartAt start) {
-      logger.warn(
-          "{}: the log ends at offset {}, and the leader's begins at {}; replacing the whole log",
-          log.id().topicPartition(),
-          before.logEndOffset(),
-          start.offset());
-      Runnable restart = () -> log.truncateFullyAndStartAt(start.offset());
-      if (before.sizeInBytes() > 0 && before.logEndOffset() == start.offset()) {
-        // The log may be in sync, so it must still end there if this is interrupted.
-        nextTruncation = restart;
-        truncate(() -> log.prepareRestartAt(start.offset()));
-      } else {
-        startAt(start.offset(), restart);
+    switch (repair) {
+      case Repair.StartAt start -> {
+        logger.warn(
+            "{}: the log ends at offset {}, and the leader's begins at {}; replacing the whole log",
+            log.id().topicPartition(),
+            before.logEndOffset(),
+            start.offset());
+        Runnable restart = () -> log.truncateFullyAndStartAt(start.offset());
+        if (before.sizeInBytes() > 0 && before.logEndOffset() == start.offset()) {
+          // The log may be in sync, so it must still end there if this is interrupted.
+          nextTruncation = restart;
+          truncate(() -> log.prepareRestartAt(start.offset()));
+        } else {
+          startAt(start.offset(), restart);
+        }
       }
-    } else if (repair instanceof Repair.TruncateTo truncate) {
-      truncateTo(truncate.offset(), before, response.endOffset());
+      case Repair.TruncateTo truncate ->
+          truncateTo(truncate.offset(), before, response.endOffset());
     }
   }
 

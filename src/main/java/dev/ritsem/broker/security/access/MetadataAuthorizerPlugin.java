@@ -63,7 +63,7 @@ final class MetadataAuthorizerPlugin {
             plugin,
             Proxy.newProxyInstance(
                 mutator.getClassLoader(), new Class<?>[] {mutator}, mutatorOf(changes)));
-    var unused = images.subscribe(connection::load);
+    var _ = images.subscribe(connection::load);
   }
 
   private Class<?> type(String name) throws ClassNotFoundException {

@@ -148,7 +148,7 @@ final class DeliverySchedule {
   /** The state after the delivery of the first records that are due. */
   DeliveredRecords stateAfter(List<WaitingRecord> delivered) {
     if (late.isEmpty()) {
-      return new DeliveredRecords(next, delivered.get(delivered.size() - 1));
+      return new DeliveredRecords(next, delivered.getLast());
     }
     long end =
         late.stream()

@@ -71,7 +71,7 @@ public final class LeaderConfirmation {
 
   private static void checkUnlessLagging(EnvelopeResponseData answer) {
     if (LAGGING.stream().noneMatch(error -> error.code() == answer.errorCode())) {
-      var unused = RitsemCalls.CONFIRM_LEADER.result(answer);
+      var _ = RitsemCalls.CONFIRM_LEADER.result(answer);
     }
   }
 
@@ -110,7 +110,7 @@ public final class LeaderConfirmation {
    * @throws WireException unless the replica here is online in that leader epoch
    */
   public RitsemCalls.Empty answer(RitsemCalls.LeaderQuestion question) {
-    var unused =
+    var _ =
         partitions
             .byId(question.topicId(), question.partition())
             .view()

@@ -66,7 +66,7 @@ public final class ReadingTurns {
   public void end() {
     isEnded = true;
     for (FairExecutor.Place place : places) {
-      boolean unused = place.leave();
+      var _ = place.leave();
     }
   }
 

@@ -10,7 +10,6 @@ import dev.ritsem.broker.replication.fetch.PeerAddresses;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.BrokerConnector;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -99,14 +98,14 @@ public final class BrokerCrashDetector {
       @Nullable Channel channel,
       @Nullable Throwable failure) {
     if (channel != null) {
-      ChannelFuture unused = channel.close();
+      var _ = channel.close();
     }
     if (isRefusal(failure)) {
       if (!open.containsKey(broker.id())) {
         liveness.crashed(broker.id(), broker.epoch());
       }
     } else if (pauseMs <= LAST_PAUSE_MS) {
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           loop.schedule(() -> connect(broker, loop, pauseMs * 10), pauseMs, TimeUnit.MILLISECONDS);
     }
   }

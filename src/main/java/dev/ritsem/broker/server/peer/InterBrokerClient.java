@@ -48,7 +48,7 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
   private record Peer(BrokerAddress address, UserLanes<BrokerConnection> lanes) {
     void close() {
       for (BrokerConnection connection : lanes.connections()) {
-        var unused = connection.close();
+        var _ = connection.close();
       }
     }
   }

@@ -95,7 +95,7 @@ public final class QuotaPlugin implements AutoCloseable {
   // Kafka's brokers still pass on the metadata.
   @SuppressWarnings("removal")
   Map<QuotaType, ClientLimits> update(ClusterImage image) {
-    boolean unused = callback.updateClusterMetadata(cluster(image));
+    var _ = callback.updateClusterMetadata(cluster(image));
     Map<QuotaType, ClientLimits> limits = new EnumMap<>(QuotaType.class);
     TYPES.forEach((type, kafkas) -> {
       Map<QuotaEntity, Double> before = known.getOrDefault(type, Map.of());

@@ -441,7 +441,7 @@ public final class SharePartition {
         ReadBatches batches = new ReadBatches(records, aborted, decompressed, peak);
         List<AcquiredRange> ranges = from.acquire(request, next, batches, nowMs());
         if (!ranges.isEmpty()) {
-          long last = ranges.get(ranges.size() - 1).lastOffset();
+          long last = ranges.getLast().lastOffset();
           isDelivered = true;
           return new Acquired(ranges, records.first(batches.bytesUpTo(last)), end, changes);
         }

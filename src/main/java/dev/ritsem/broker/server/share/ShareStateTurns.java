@@ -98,7 +98,7 @@ final class ShareStateTurns {
     public void cancel() {
       call = null;
       pause.cancel();
-      boolean unused = running.withdraw(account, TURNS_AT_A_TIME, admit);
+      var _ = running.withdraw(account, TURNS_AT_A_TIME, admit);
     }
   }
 }

@@ -46,16 +46,12 @@ final class MetadataRecordFormat {
    * @throws IllegalArgumentException for metadata that Kafka does not write
    */
   static byte[] write(RemoteLogMetadata metadata) {
-    if (metadata instanceof RemoteLogSegmentMetadata segment) {
-      return segment(segment);
-    }
-    if (metadata instanceof RemoteLogSegmentMetadataUpdate update) {
-      return update(update);
-    }
-    if (metadata instanceof RemotePartitionDeleteMetadata deletion) {
-      return deletion(deletion);
-    }
-    throw new IllegalArgumentException("No record type for " + metadata.getClass());
+    return switch (metadata) {
+      case RemoteLogSegmentMetadata segment -> segment(segment);
+      case RemoteLogSegmentMetadataUpdate update -> update(update);
+      case RemotePartitionDeleteMetadata deletion -> deletion(deletion);
+      default -> throw new IllegalArgumentException("No record type for " + metadata.getClass());
+    };
   }
 
   private static FieldWriter begin(int type) {

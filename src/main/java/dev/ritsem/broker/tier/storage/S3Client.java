@@ -141,7 +141,7 @@ final class S3Client implements AutoCloseable {
         throw fault;
       }
       try {
-        var unused = closed.await(backoff.pauseMs(failures), TimeUnit.MILLISECONDS);
+        var _ = closed.await(backoff.pauseMs(failures), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw fault;

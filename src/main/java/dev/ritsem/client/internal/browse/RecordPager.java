@@ -173,7 +173,7 @@ public final class RecordPager {
                         .exceptionallyCompose(
                             failure -> recover(lane, CompletionCause.of(failure))))
                 .orElseGet(RecordPager::finished);
-    return step.thenApply(unused -> page());
+    return step.thenApply(_ -> page());
   }
 
   private Optional<Lane> nextLane() {

@@ -204,7 +204,7 @@ public final class RecordSearch {
         .pauseMs(LEADER_PAUSE_MS)
         .thenCompose(over -> reader.state())
         .thenApply(current -> {
-          var unused = topic(current);
+          var _ = topic(current);
           state = current;
           return step(List.of());
         });

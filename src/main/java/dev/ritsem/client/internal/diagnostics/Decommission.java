@@ -124,26 +124,22 @@ public final class Decommission {
 
   /** Begins a step. Nothing is to be done for those that wait for others. */
   public CompletionStage<Void> begin(DecommissionStep step) {
-    if (step instanceof Cordon) {
-      return cordon(true);
-    } else if (step instanceof MoveReplicas replicas) {
-      return mover.move(replicas.moves());
-    } else if (step instanceof AddVoter voter) {
-      return quorum
-          .add(voter.node(), List.of())
-          .whenComplete((done, failure) -> {
-            if (failure != null) {
-              failures.merge(voter.node(), 1, Integer::sum);
-            }
-          });
-    } else if (step instanceof RemoveVoter leaving) {
-      return quorum.remove(leaving.voter());
-    } else if (step instanceof Stop) {
-      return balance(Command.EMPTY).thenCompose(done -> cordon(false));
-    } else if (step instanceof Forget) {
-      return unregister();
-    }
-    return CompletableFuture.completedFuture(null);
+    return switch (step) {
+      case Cordon _ -> cordon(true);
+      case MoveReplicas replicas -> mover.move(replicas.moves());
+      case AddVoter voter ->
+          quorum
+              .add(voter.node(), List.of())
+              .whenComplete((done, failure) -> {
+                if (failure != null) {
+                  failures.merge(voter.node(), 1, Integer::sum);
+                }
+              });
+      case RemoveVoter leaving -> quorum.remove(leaving.voter());
+      case Stop _ -> balance(Command.EMPTY).thenCompose(done -> cordon(false));
+      case Forget _ -> unregister();
+      default -> CompletableFuture.completedFuture(null);
+    };
   }
 
   /** Lets the node stay: ends its moves, and gives it new replicas again. */

@@ -44,7 +44,7 @@ final class GroupRoom {
   private record Branch(List<Sized> all, List<Long> sums, int from, int to, int common) {
     static Branch of(List<Sized> all) {
       List<Long> sums = new ArrayList<>(List.of(0L));
-      all.forEach(one -> sums.add(sums.get(sums.size() - 1) + one.size()));
+      all.forEach(one -> sums.add(sums.getLast() + one.size()));
       return new Branch(all, sums, 0, all.size(), 0);
     }
 

@@ -99,7 +99,7 @@ public record PartitionReport(
                         || suspects.contains(one.id())
                         || hasProblem(copies.get(one.id())))
                     && (name.isEmpty() || one.topic().name().equals(name))))
-        .sorted(Comparator.comparing(one -> order(state, one)))
+        .sorted(Comparator.comparingInt(one -> order(state, one)))
         .toList();
   }
 

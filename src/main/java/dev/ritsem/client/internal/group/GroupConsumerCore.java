@@ -415,18 +415,20 @@ public final class GroupConsumerCore implements SourceCore {
       return;
     }
     fetch.metadata().onBrokerResponded(nowMs);
-    if (call instanceof GroupCall.FindCoordinator) {
-      fail(
-          lookup.onResponse((FindCoordinatorResponseData) response, nowMs),
-          "the coordinator",
-          null);
-    } else if (call instanceof GroupCall.Heartbeat) {
-      onHeartbeat(request.broker(), (ConsumerGroupHeartbeatResponseData) response, nowMs);
-    } else if (call instanceof GroupCall.FetchOffsets requested) {
-      startReading(request.broker(), requested, (OffsetFetchResponseData) response, nowMs);
-    } else if (call instanceof GroupCall.CommitOffsets requested) {
-      ErrorCode error = commits.onResponse(requested, (OffsetCommitResponseData) response, nowMs);
-      onOffsetsError(error, request.broker(), "committing offsets", nowMs);
+    switch (call) {
+      case GroupCall.FindCoordinator _ ->
+          fail(
+              lookup.onResponse((FindCoordinatorResponseData) response, nowMs),
+              "the coordinator",
+              null);
+      case GroupCall.Heartbeat _ ->
+          onHeartbeat(request.broker(), (ConsumerGroupHeartbeatResponseData) response, nowMs);
+      case GroupCall.FetchOffsets requested ->
+          startReading(request.broker(), requested, (OffsetFetchResponseData) response, nowMs);
+      case GroupCall.CommitOffsets requested -> {
+        ErrorCode error = commits.onResponse(requested, (OffsetCommitResponseData) response, nowMs);
+        onOffsetsError(error, request.broker(), "committing offsets", nowMs);
+      }
     }
     commits.settle();
   }

@@ -244,7 +244,7 @@ final class KeyedCore implements ClientCore {
                 new SentQuery(partition, query)));
       }
       if (partition.hasBatch()) {
-        batches.computeIfAbsent(leader, unused -> new ArrayDeque<>()).add(partition);
+        batches.computeIfAbsent(leader, _ -> new ArrayDeque<>()).add(partition);
       }
     }
     batches.forEach((leader, ready) -> {

@@ -82,7 +82,7 @@ record JournalTopics(String events, int partitions) {
         .thenCompose(found ->
             found.containsKey(events)
                 ? completedFuture(found)
-                : checkUnused(admin, found).thenCompose(unused -> createAll(admin, system)))
+                : checkUnused(admin, found).thenCompose(_ -> createAll(admin, system)))
         .thenAccept(found -> all().forEach(topic -> check(topic, found.get(topic))))
         .thenCompose(checked -> admin.describeTopic(events))
         .thenApply(description -> description.partitions().size());

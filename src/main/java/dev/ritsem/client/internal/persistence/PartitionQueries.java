@@ -36,6 +36,6 @@ final class PartitionQueries implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = client.close();
+    var _ = client.close();
   }
 }

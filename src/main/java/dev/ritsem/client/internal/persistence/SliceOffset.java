@@ -62,7 +62,7 @@ final class SliceOffset extends Offset {
   }
 
   private static void add(List<Span> spans, Span next, JournalLayout layout) {
-    Span previous = spans.isEmpty() ? null : spans.get(spans.size() - 1);
+    Span previous = spans.isEmpty() ? null : spans.getLast();
     if (previous != null
         && previous.nextOffset() == next.nextOffset()
         && previous.last().equals(next.last())

@@ -108,7 +108,7 @@ final class SnapshotRecords implements AutoCloseable {
   private CompletionStage<ProducerResult<String, byte[], Done>> send(
       ProducerRecord<String, byte[]> record) {
     SendProducer<String, byte[]> producer =
-        producers.computeIfAbsent(topic, unused -> SendProducer.create(settings, system));
+        producers.computeIfAbsent(topic, _ -> SendProducer.create(settings, system));
     return producer
         .send(record)
         .whenComplete((result, failure) -> {

@@ -36,7 +36,7 @@ final class AcquiredBatches {
       boolean checkCrcs) {
     Map<Long, Found> found = new HashMap<>();
     long first = acquired.get(0).firstOffset();
-    long last = acquired.get(acquired.size() - 1).lastOffset();
+    long last = acquired.getLast().lastOffset();
     for (RecordBatch batch : BatchIterator.over(bytes)) {
       if (batch.isControl() || batch.lastOffset() < first || batch.baseOffset() > last) {
         continue;

@@ -136,7 +136,7 @@ public final class AtomicWriteStage<K, V, P>
               StageCallbacks.create(this, signal -> onSignal(number, signal)));
       if (session != null) {
         pump.core().continueFrom(core());
-        var unused = session.pump().close(List.of());
+        var _ = session.pump().close(List.of());
       }
       session =
           new Session<>(
@@ -236,7 +236,7 @@ public final class AtomicWriteStage<K, V, P>
       }
       suspects = brokerRejection == null ? 0 : open.size();
       while (!open.isEmpty()) {
-        waiting.addFirst(open.remove(open.size() - 1).envelope());
+        waiting.addFirst(open.removeLast().envelope());
       }
       startSession();
     }
@@ -284,7 +284,7 @@ public final class AtomicWriteStage<K, V, P>
     @Override
     public void postStop() {
       if (session != null) {
-        var unused = session.pump().close(List.of());
+        var _ = session.pump().close(List.of());
       }
     }
   }

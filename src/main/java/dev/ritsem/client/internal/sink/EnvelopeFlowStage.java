@@ -139,7 +139,7 @@ public final class EnvelopeFlowStage<K, V, P>
 
     @Override
     public void postStop() {
-      var unused = closeTransport();
+      var _ = closeTransport();
     }
   }
 }

@@ -213,7 +213,7 @@ final class RecordSender<K, V> {
       return serialize(config.keySerializer(), "key", record, record.key());
     } catch (SerializationException e) {
       // A dead letter needs the value, so wait for its schema before rejecting the record.
-      var unused =
+      var _ =
           orNull(
               config.valueSerializer(), new ProducerRecord<>(record.topic(), null), record.value());
       throw e;

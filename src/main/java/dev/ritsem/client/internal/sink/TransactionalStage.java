@@ -483,7 +483,7 @@ public final class TransactionalStage<K, V>
     public void postStop() {
       sources.forEach(source -> source.removeFlusher(flusher));
       transaction.release();
-      var unused = running().pump().close(List.of());
+      var _ = running().pump().close(List.of());
     }
   }
 }

@@ -124,20 +124,23 @@ public final class ConsumerStage<K, V, E>
         schemaWait.begin(pending);
         return;
       }
-      if (mapper instanceof ElementMapper.Plain<K, V, E> plain) {
-        send(plain.element().of(read));
-      } else if (mapper instanceof ElementMapper.WithEnds<K, V, E> with) {
-        send(with.progress().record(read, fetch().lag(from.partition())));
-      } else if (mapper instanceof ElementMapper.WithOffset<K, V, E> with) {
-        send(with.element().of(read, handOver(from.partition(), record)));
-      } else if (mapper instanceof ElementMapper.AfterCommit<K, V, E> after) {
-        DeliveredOffset offset = handOver(from.partition(), record);
-        E element = after.element().of(read, offset);
-        holding = true;
-        group()
-            .done(
-                List.of(offset.delivered()), false, outcome -> onCommittedBefore(element, outcome));
-        pump().requestPoll();
+      switch (mapper) {
+        case ElementMapper.Plain<K, V, E> plain -> send(plain.element().of(read));
+        case ElementMapper.WithEnds<K, V, E> with ->
+            send(with.progress().record(read, fetch().lag(from.partition())));
+        case ElementMapper.WithOffset<K, V, E> with ->
+            send(with.element().of(read, handOver(from.partition(), record)));
+        case ElementMapper.AfterCommit<K, V, E> after -> {
+          DeliveredOffset offset = handOver(from.partition(), record);
+          E element = after.element().of(read, offset);
+          holding = true;
+          group()
+              .done(
+                  List.of(offset.delivered()),
+                  false,
+                  outcome -> onCommittedBefore(element, outcome));
+          pump().requestPoll();
+        }
       }
     }
 

@@ -126,7 +126,7 @@ abstract class ConsumingLogic<K, V> extends GraphStageLogic implements OutHandle
       return;
     }
     if (core.takeFlushWanted()) {
-      var unused = committer.flush();
+      var _ = committer.flush();
     }
     answerPositions();
     emit();
@@ -189,26 +189,31 @@ abstract class ConsumingLogic<K, V> extends GraphStageLogic implements OutHandle
   }
 
   private void onCommand(SourceControl.Command command) {
-    if (command instanceof SourceControl.AskPositions ask) {
-      askedPositions.add(ask.answer());
-      answerPositions();
-    } else if (command instanceof SourceControl.AskMetrics ask) {
-      ask.answer().complete(metrics());
-    } else if (command instanceof SourceControl.Pause pause) {
-      pause.partitions().forEach(fetch()::pause);
-      onPaused(pause.partitions(), true);
-      pause.answer().complete(Done.getInstance());
-    } else if (command instanceof SourceControl.Resume resume) {
-      resume.partitions().forEach(fetch()::resume);
-      onPaused(resume.partitions(), false);
-      resume.answer().complete(Done.getInstance());
-      proceed();
-    } else if (command instanceof SourceControl.Seek seek) {
-      seek(seek);
-      proceed();
-    } else {
-      complete(out);
-      end(command);
+    switch (command) {
+      case SourceControl.AskPositions ask -> {
+        askedPositions.add(ask.answer());
+        answerPositions();
+      }
+      case SourceControl.AskMetrics ask -> ask.answer().complete(metrics());
+      case SourceControl.Pause pause -> {
+        pause.partitions().forEach(fetch()::pause);
+        onPaused(pause.partitions(), true);
+        pause.answer().complete(Done.getInstance());
+      }
+      case SourceControl.Resume resume -> {
+        resume.partitions().forEach(fetch()::resume);
+        onPaused(resume.partitions(), false);
+        resume.answer().complete(Done.getInstance());
+        proceed();
+      }
+      case SourceControl.Seek seek -> {
+        seek(seek);
+        proceed();
+      }
+      default -> {
+        complete(out);
+        end(command);
+      }
     }
   }
 

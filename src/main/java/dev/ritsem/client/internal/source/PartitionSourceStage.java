@@ -117,21 +117,23 @@ final class PartitionSourceStage<E> extends GraphStage<SourceShape<E>> {
     }
 
     private void onOrder(Order<E> order) {
-      if (order instanceof Batch<E> batch) {
-        requesting = false;
-        batches++;
-        elements.addAll(batch.elements());
-        emit();
-      } else if (order instanceof Hold<E> hold) {
-        holding = hold.on();
-        emit();
-      } else if (order instanceof Finish<E>) {
-        finishing = true;
-        emit();
-      } else if (order instanceof Cut<E>) {
-        completeStage();
-      } else if (order instanceof Fail<E> fail) {
-        failStage(fail.cause());
+      switch (order) {
+        case Batch<E> batch -> {
+          requesting = false;
+          batches++;
+          elements.addAll(batch.elements());
+          emit();
+        }
+        case Hold<E> hold -> {
+          holding = hold.on();
+          emit();
+        }
+        case Finish<E> _ -> {
+          finishing = true;
+          emit();
+        }
+        case Cut<E> _ -> completeStage();
+        case Fail<E> fail -> failStage(fail.cause());
       }
     }
 

@@ -269,22 +269,24 @@ public final class PartitionedStage<K, V, A, E>
 
     private void onReport(Report<E> report) {
       PartitionSource<E> source = report.source();
-      if (report instanceof Started<E> start) {
-        onStarted(source, start.orders());
-      } else if (report instanceof Requested<E>) {
-        source.request();
-        if (source.isRequesting() && feed(source)) {
-          pump().poll();
-        } else if (source.isRequesting()) {
-          pump().requestPoll(); // the core may have skipped the partition until now
+      switch (report) {
+        case Started<E> start -> onStarted(source, start.orders());
+        case Requested<E> _ -> {
+          source.request();
+          if (source.isRequesting() && feed(source)) {
+            pump().poll();
+          } else if (source.isRequesting()) {
+            pump().requestPoll(); // the core may have skipped the partition until now
+          }
+          if (source.assignment.isExhausted()) {
+            endAs(source, new Finish<>());
+            completeIfDone();
+          }
         }
-        if (source.assignment.isExhausted()) {
-          endAs(source, new Finish<>());
-          completeIfDone();
+        case Ended<E> ended -> {
+          onEnded(source, ended);
+          proceed();
         }
-      } else if (report instanceof Ended<E> ended) {
-        onEnded(source, ended);
-        proceed();
       }
     }
 

@@ -51,22 +51,17 @@ final class ReadPlans {
 
   /** The position for a start. */
   static Position start(StartAt start, ClientConfig settings) {
-    if (start instanceof StartAt.Earliest) {
-      return Position.earliest();
-    }
-    if (start instanceof StartAt.Latest) {
-      return Position.latest();
-    }
-    if (start instanceof StartAt.AtOffset at) {
-      return new Position.Known(at.offset());
-    }
-    if (start instanceof StartAt.AtTimestamp at) {
-      return new Position.Lookup(at.timestampMs());
-    }
-    return reset(settings)
-        .orElseThrow(() ->
-            new IllegalArgumentException(
-                "the subscription has no start position, and auto.offset.reset is none"));
+    return switch (start) {
+      case StartAt.Earliest _ -> Position.earliest();
+      case StartAt.Latest _ -> Position.latest();
+      case StartAt.AtOffset at -> new Position.Known(at.offset());
+      case StartAt.AtTimestamp at -> new Position.Lookup(at.timestampMs());
+      default ->
+          reset(settings)
+              .orElseThrow(() ->
+                  new IllegalArgumentException(
+                      "the subscription has no start position, and auto.offset.reset is none"));
+    };
   }
 
   private static Optional<Position> stop(StopAt stop) {

@@ -205,19 +205,16 @@ public final class ShareStage<K, V>
     }
 
     private void onCommand(SourceControl.Command command) {
-      if (command instanceof SourceControl.AskMetrics ask) {
-        ask.answer().complete(metrics());
-      } else if (command instanceof SourceControl.AskPositions ask) {
-        refuse(ask.answer());
-      } else if (command instanceof SourceControl.Pause pause) {
-        refuse(pause.answer());
-      } else if (command instanceof SourceControl.Resume resume) {
-        refuse(resume.answer());
-      } else if (command instanceof SourceControl.Seek seek) {
-        refuse(seek.answer());
-      } else {
-        complete(out);
-        end(command);
+      switch (command) {
+        case SourceControl.AskMetrics ask -> ask.answer().complete(metrics());
+        case SourceControl.AskPositions ask -> refuse(ask.answer());
+        case SourceControl.Pause pause -> refuse(pause.answer());
+        case SourceControl.Resume resume -> refuse(resume.answer());
+        case SourceControl.Seek seek -> refuse(seek.answer());
+        default -> {
+          complete(out);
+          end(command);
+        }
       }
     }
 

@@ -87,8 +87,7 @@ public record StateQuery(String state, int task, byte @Nullable [] key, @Nullabl
 
   /** The query for the page after this one. */
   StateQuery following(Page page) {
-    return new StateQuery(
-        state, page.task, key, page.entries.get(page.entries.size() - 1).getKey());
+    return new StateQuery(state, page.task, key, page.entries.getLast().getKey());
   }
 
   public byte[] answer(Store store, int self, int tasks) {

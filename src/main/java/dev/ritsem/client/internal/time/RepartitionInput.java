@@ -48,7 +48,7 @@ final class RepartitionInput implements TopicInput {
   @Override
   public boolean add(LogRecord record, long nowMs) {
     List<RecordHeader> headers = record.headers();
-    RecordHeader last = headers.isEmpty() ? null : headers.get(headers.size() - 1);
+    RecordHeader last = headers.isEmpty() ? null : headers.getLast();
     ByteBuffer fields = last == null ? null : last.value();
     boolean isRecord = last != null && last.key().equals(RepartitionHeaders.PROGRESS);
     if (last == null

@@ -16,20 +16,17 @@ final class TransactionResponses {
 
   /** The error of a response to one of the transaction's requests. */
   static ErrorCode error(ApiMessage response) {
-    if (response instanceof AddPartitionsToTxnResponseData added) {
-      return worst(added);
-    } else if (response instanceof TxnOffsetCommitResponseData committed) {
-      return worst(committed);
-    } else if (response instanceof ApiVersionsResponseData versions) {
-      return ErrorCode.of(versions.errorCode());
-    } else if (response instanceof InitProducerIdResponseData given) {
-      return ErrorCode.of(given.errorCode());
-    } else if (response instanceof AddOffsetsToTxnResponseData added) {
-      return ErrorCode.of(added.errorCode());
-    } else if (response instanceof EndTxnResponseData ended) {
-      return ErrorCode.of(ended.errorCode());
-    }
-    throw new IllegalArgumentException("not a response to a transactional request: " + response);
+    return switch (response) {
+      case AddPartitionsToTxnResponseData added -> worst(added);
+      case TxnOffsetCommitResponseData committed -> worst(committed);
+      case ApiVersionsResponseData versions -> ErrorCode.of(versions.errorCode());
+      case InitProducerIdResponseData given -> ErrorCode.of(given.errorCode());
+      case AddOffsetsToTxnResponseData added -> ErrorCode.of(added.errorCode());
+      case EndTxnResponseData ended -> ErrorCode.of(ended.errorCode());
+      default ->
+          throw new IllegalArgumentException(
+              "not a response to a transactional request: " + response);
+    };
   }
 
   private static ErrorCode worst(AddPartitionsToTxnResponseData response) {

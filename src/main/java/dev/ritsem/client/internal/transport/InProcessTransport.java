@@ -118,7 +118,7 @@ final class InProcessTransport implements Transport {
   private void watch() {
     if (watching.compareAndSet(false, true)) {
       long periodMs = Math.max(1, options.requestTimeoutMs() / 4);
-      var unused =
+      var _ =
           options.eventLoops().timers().schedule(this::onTimer, periodMs, TimeUnit.MILLISECONDS);
     }
   }

@@ -53,7 +53,7 @@ final class Escalation {
 
   private void onStop(String actor) {
     if (!shutdown.hasBegun() && first.complete(actor)) {
-      Cancellable unused =
+      Cancellable _ =
           system.scheduler().scheduleOnce(DELAY, () -> escalate(actor), system.executionContext());
     }
   }

@@ -148,7 +148,7 @@ final class HostedShutdown implements NodeShutdown {
     return EventLoopsSetup.of(system)
         .unused()
         .orTimeout(LOOPS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(unused -> loops.close(LOOPS_LIMIT))
+        .thenCompose(_ -> loops.close(LOOPS_LIMIT))
         .exceptionally(failure -> {
           logger.error(
               "Event loops are still in use; they will stop when the actor system terminates");

@@ -236,7 +236,7 @@ public final class ClusteredControl implements NodeControl {
     LastToLeave.watchWhenLeaving(system);
     ClusterMembers members = new AkkaClusterMembers(system);
     this.memberUid = members.selfUid();
-    Consumer<List<Voter>> journal = unused -> {};
+    Consumer<List<Voter>> journal = _ -> {};
     CompletionStage<Done> usable = CompletableFuture.completedFuture(Done.getInstance());
     if (cluster.controls()) {
       RemovalNotice.sendToDownedMembers(system);

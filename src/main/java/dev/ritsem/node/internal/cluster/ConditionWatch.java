@@ -102,7 +102,7 @@ final class ConditionWatch implements Supplier<BrokerCondition>, AutoCloseable {
     }
 
     boolean isReachable() {
-      int unused = probe.delayMs();
+      var _ = probe.delayMs();
       return parts.clock().nanoTime() - respondedAt < RESPONSE_NANOS;
     }
   }

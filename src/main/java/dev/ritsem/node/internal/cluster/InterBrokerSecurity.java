@@ -43,7 +43,7 @@ final class InterBrokerSecurity {
 
   /** Lets the keys follow their files until the actor system ends. */
   static void watch(TlsKeys keys, akka.actor.ActorSystem system) {
-    Cancellable unused =
+    Cancellable _ =
         system
             .scheduler()
             .scheduleWithFixedDelay(

@@ -192,7 +192,7 @@ public final class RemotingTls implements SSLEngineProvider {
             CoordinatedShutdown.PhaseActorSystemTerminate(),
             "close TLS connections",
             () -> {
-              Cancellable unused =
+              Cancellable _ =
                   classic
                       .scheduler()
                       .scheduleWithFixedDelay(

@@ -208,21 +208,24 @@ public final class BalanceFeature implements Feature {
         return CompletableFuture.completedFuture(!BalanceImage.of(image).moving().isEmpty());
       }
       BalancerStep step = core.next(image, settings(), now());
-      if (step instanceof Measure measure) {
-        return measure(image)
-            .thenApplyAsync(
-                loads -> {
-                  core.measured(node.images().current(), settings(), measure.scope(), loads, now());
-                  return true;
-                },
-                thread);
-      } else if (step instanceof Advance advance) {
-        return node.controller()
-            .ask(advance.request())
-            .whenCompleteAsync((state, failure) -> reportRefusal(failure), thread)
-            .thenApply(state -> true);
-      } else if (step instanceof Wait wait) {
-        report(wait.status());
+      switch (step) {
+        case Measure measure -> {
+          return measure(image)
+              .thenApplyAsync(
+                  loads -> {
+                    core.measured(
+                        node.images().current(), settings(), measure.scope(), loads, now());
+                    return true;
+                  },
+                  thread);
+        }
+        case Advance advance -> {
+          return node.controller()
+              .ask(advance.request())
+              .whenCompleteAsync((state, failure) -> reportRefusal(failure), thread)
+              .thenApply(state -> true);
+        }
+        case Wait wait -> report(wait.status());
       }
       return CompletableFuture.completedFuture(status.phase() == Phase.MOVING);
     }

@@ -54,7 +54,7 @@ public final class DelegationTokenFeature implements Feature {
     if (DelegationTokensImage.of(node.images().current()).all().stream()
         .anyMatch(token -> token.isExpired(now))) {
       // After a failure the next check requests it again.
-      var unused = node.controller().ask(new RemoveExpiredTokens(now));
+      var _ = node.controller().ask(new RemoveExpiredTokens(now));
     }
   }
 }

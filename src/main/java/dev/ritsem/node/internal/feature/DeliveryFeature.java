@@ -43,7 +43,7 @@ public final class DeliveryFeature implements Feature {
   }
 
   private static void schedule(NodeContext node, long delayMs, Runnable task) {
-    var unused =
+    var _ =
         node.system()
             .scheduler()
             .scheduleOnce(

@@ -98,40 +98,37 @@ record MetadataGrowth(long bytes, long replicaBytes, boolean isAdministration) {
 
   private static MetadataGrowth of(
       ControllerRequest<?> request, Set<String> refused, ClusterImage image, Settings settings) {
-    if (request instanceof CreateTopics create) {
-      return sum(
-          create.topics().stream()
-              .filter(topic -> !refused.contains(topic.name()))
-              .map(topic -> of(topic, image, settings)));
-    } else if (request instanceof CreatePartitions create) {
-      return sum(
-          create.topics().stream()
-              .filter(more -> !refused.contains(more.topic()))
-              .map(more -> of(more, image)));
-    } else if (request instanceof AlterTopicConfigs alter) {
-      return sum(
-          alter.alterations().stream()
-              .filter(one -> !refused.contains(one.topic()))
-              .map(one -> of(one, image)));
-    } else if (request instanceof AlterGroupConfigs alter) {
-      return of(
-          alter.alterations().stream()
-              .filter(one -> setsAny(one.operations()) && !refused.contains(one.group()))
-              .toList(),
-          false);
-    } else if (request instanceof CreateDelegationToken create) {
-      return of(List.of(create.token()), false);
-    } else if (request instanceof CreateAclRecords create) {
-      return of(create.acls(), true);
-    } else if (request instanceof AlterClientQuotas alter) {
-      return of(alter.changes().stream().filter(one -> !one.set().isEmpty()).toList(), true);
-    } else if (request instanceof AlterScramCredentials alter) {
-      return of(
-          alter.alterations().stream().filter(one -> one.credential() != null).toList(), true);
-    } else if (request instanceof AlterClientMetrics alter && setsAny(alter.operations())) {
-      return of(List.of(alter), true);
-    }
-    return NONE;
+    return switch (request) {
+      case CreateTopics create ->
+          sum(
+              create.topics().stream()
+                  .filter(topic -> !refused.contains(topic.name()))
+                  .map(topic -> of(topic, image, settings)));
+      case CreatePartitions create ->
+          sum(
+              create.topics().stream()
+                  .filter(more -> !refused.contains(more.topic()))
+                  .map(more -> of(more, image)));
+      case AlterTopicConfigs alter ->
+          sum(
+              alter.alterations().stream()
+                  .filter(one -> !refused.contains(one.topic()))
+                  .map(one -> of(one, image)));
+      case AlterGroupConfigs alter ->
+          of(
+              alter.alterations().stream()
+                  .filter(one -> setsAny(one.operations()) && !refused.contains(one.group()))
+                  .toList(),
+              false);
+      case CreateDelegationToken create -> of(List.of(create.token()), false);
+      case CreateAclRecords create -> of(create.acls(), true);
+      case AlterClientQuotas alter ->
+          of(alter.changes().stream().filter(one -> !one.set().isEmpty()).toList(), true);
+      case AlterScramCredentials alter ->
+          of(alter.alterations().stream().filter(one -> one.credential() != null).toList(), true);
+      case AlterClientMetrics alter when setsAny(alter.operations()) -> of(List.of(alter), true);
+      default -> NONE;
+    };
   }
 
   private static boolean setsAny(List<ConfigOperation> operations) {

@@ -358,7 +358,7 @@ public final class HttpConsumer {
     topics = null;
     PolledGroupMember last = member.getAndSet(null);
     if (last != null) {
-      var unused = last.close();
+      var _ = last.close();
     }
   }
 }

@@ -278,7 +278,7 @@ public final class SchemaEncoder {
 
     /** Charges a result at once, because the attempt can end within any later record. */
     private void keep(EncodedRecord encoded) {
-      doneBytes += encoded.bytesAfter(done.isEmpty() ? null : done.get(done.size() - 1));
+      doneBytes += encoded.bytesAfter(done.isEmpty() ? null : done.getLast());
       done.add(encoded);
       if (done.size() < given.size()) {
         try {

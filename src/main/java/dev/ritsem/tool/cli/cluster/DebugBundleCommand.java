@@ -59,7 +59,7 @@ public final class DebugBundleCommand extends DiagnosticCommand {
   /** The logs are needed most when the nodes are down. */
   @Override
   int runWithoutCluster(ToolException reason) {
-    var unused = write((zip, entries) -> add(zip, entries, "state.json", reason::toString));
+    var _ = write((zip, entries) -> add(zip, entries, "state.json", reason::toString));
     throw reason;
   }
 

@@ -9,7 +9,6 @@ import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.plan.ClusterFiles;
 import dev.ritsem.tool.plan.WantedConnector;
-import dev.ritsem.tool.plan.WantedConnector.State;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -84,12 +83,11 @@ final class ConnectApplyCommand extends ConnectorSubcommand {
 
   private static void change(ConnectRest rest, WantedConnector connector)
       throws IOException, InterruptedException {
-    if (connector.state() == State.PAUSED) {
-      rest.pause(connector.name());
-    } else if (connector.state() == State.STOPPED) {
-      rest.stop(connector.name());
-    } else if (connector.state() == State.RUNNING) {
-      rest.resume(connector.name());
+    switch (connector.state()) {
+      case PAUSED -> rest.pause(connector.name());
+      case STOPPED -> rest.stop(connector.name());
+      case RUNNING -> rest.resume(connector.name());
+      case null -> {}
     }
   }
 

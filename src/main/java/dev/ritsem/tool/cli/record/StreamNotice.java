@@ -94,7 +94,7 @@ final class StreamNotice {
                 examine);
           }
         };
-    var unused =
+    var _ =
         session
             .system()
             .scheduler()

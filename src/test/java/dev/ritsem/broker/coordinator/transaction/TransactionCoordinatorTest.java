@@ -105,7 +105,7 @@ class TransactionCoordinatorTest {
       Answer<InitTransactionResult> answer = new Answer<>();
       coordinator.tell(
           new InitTransaction("id", 1_000, ProducerIdAndEpoch.NONE, false, false, answer));
-      InitTransaction request = (InitTransaction) told.get(told.size() - 1);
+      InitTransaction request = (InitTransaction) told.getLast();
       request.reply().send(InitTransactionResult.PRODUCER_ID_NEEDED);
       asked.remove().completeExceptionally(failure);
       assertThat(answer.refusal()).isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);

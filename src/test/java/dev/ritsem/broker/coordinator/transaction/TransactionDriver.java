@@ -232,7 +232,7 @@ final class TransactionDriver {
 
   TransactionMetadata lastLogged() {
     List<TransactionEvent> events = driver.events();
-    return ((TransactionChanged) Objects.requireNonNull(events.get(events.size() - 1))).metadata();
+    return ((TransactionChanged) Objects.requireNonNull(events.getLast())).metadata();
   }
 
   /** Another broker takes over. */

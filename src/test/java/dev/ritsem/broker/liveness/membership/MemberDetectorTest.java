@@ -77,7 +77,7 @@ class MemberDetectorTest {
   private void runFor(int ms) {
     for (int elapsed = 0; elapsed < ms; elapsed += 100) {
       clock.advanceMs(100);
-      var unused = detector.isAvailable();
+      var _ = detector.isAvailable();
     }
   }
 }

@@ -297,8 +297,7 @@ class LogCompactionTest {
   private long activeBase() {
     List<Path> logs =
         disk.files().stream().filter(file -> file.toString().endsWith(LogFileNames.LOG)).toList();
-    return LogFileNames.offset(
-            String.valueOf(logs.get(logs.size() - 1).getFileName()), LogFileNames.LOG)
+    return LogFileNames.offset(String.valueOf(logs.getLast().getFileName()), LogFileNames.LOG)
         .orElseThrow();
   }
 

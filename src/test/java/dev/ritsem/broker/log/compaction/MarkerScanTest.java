@@ -74,7 +74,7 @@ class MarkerScanTest extends LogFixture {
     List<List<AbortedTransaction>> steps = new ArrayList<>();
     for (long upTo = 5; upTo <= log.highWatermark(); upTo += 5) {
       while (!scan.hasDecided(upTo)) {
-        long unused = scan.run(upTo, 200);
+        var _ = scan.run(upTo, 200);
       }
       steps.add(
           scan.takeAborted(upTo).stream()

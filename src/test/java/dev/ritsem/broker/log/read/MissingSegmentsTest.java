@@ -221,7 +221,7 @@ class MissingSegmentsTest extends TwinLogFixture {
 
   @Test
   void aLogWithoutItsLastSegmentIsShortUntilItHasTheRecordsBack() {
-    Path last = segments().get(segments().size() - 1);
+    Path last = segments().getLast();
 
     restart(() -> disk.lose(last));
     restart(() -> {});
@@ -235,7 +235,7 @@ class MissingSegmentsTest extends TwinLogFixture {
   void aShortLogRemembersTheEpochOfItsLostEnd() {
     log.roll();
     log.appendAsLeader(TestBatches.of(NOW_MS, "lost"), 7);
-    Path last = segments().get(segments().size() - 1);
+    Path last = segments().getLast();
 
     restart(() -> disk.lose(last));
     restart(() -> {});
@@ -312,7 +312,7 @@ class MissingSegmentsTest extends TwinLogFixture {
 
   @Test
   void anActiveSegmentThatIsCutWhileItsFileIsClosedIsRepaired() throws IOException {
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     log.footprint().closeIdleFiles();
     log.footprint().closeIdleFiles();
     disk.put(active, Arrays.copyOf(disk.content(active), disk.content(active).length - 10));

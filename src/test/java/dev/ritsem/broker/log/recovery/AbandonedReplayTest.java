@@ -59,7 +59,7 @@ class AbandonedReplayTest extends LogFixture {
   }
 
   private void givesUp(Runnable work) throws IOException {
-    try (StuckReplay unused = new StuckReplay(disk, Path.of("/data"))) {
+    try (var _ = new StuckReplay(disk, Path.of("/data"))) {
       assertThatThrownBy(work::run).hasRootCauseInstanceOf(InterruptedIOException.class);
     }
   }

@@ -40,7 +40,7 @@ class StaleSnapshotTest {
   @Test
   void retentionAndScrubsCopyASnapshotInPieces(@TempDir Path directory) throws IOException {
     // The first round loads the classes.
-    long unused = bytesToCopy(directory.resolve("few"), 1);
+    var _ = bytesToCopy(directory.resolve("few"), 1);
 
     assertThat(bytesToCopy(directory.resolve("many"), MANY)).isLessThan(MANY * 46);
   }
@@ -143,7 +143,7 @@ class StaleSnapshotTest {
   @Test
   void aRestartHoldsNoTurnWhileItWritesItsSnapshot() throws IOException {
     SimulatedDisk source = new SimulatedDisk();
-    Log unused = truncatable(source, MANY, /* hasSnapshot= */ true);
+    var _ = truncatable(source, MANY, /* hasSnapshot= */ true);
     byte[] snapshot =
         source.content(
             LogFileNames.file(LogFixture.DIRECTORY, MANY, LogFileNames.PRODUCER_SNAPSHOT));

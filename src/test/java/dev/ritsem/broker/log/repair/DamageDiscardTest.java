@@ -213,7 +213,7 @@ class DamageDiscardTest extends LogFixture {
 
   private void notePlace() {
     List<Segment> segments = log.published().segments();
-    Segment active = segments.get(segments.size() - 1);
+    Segment active = segments.getLast();
     places.add(new Place(active.file().path(), active.sizeInBytes()));
   }
 

@@ -113,7 +113,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
   @ParameterizedTest
   @ValueSource(ints = {RECORDS, RECORDS + 100})
   void aBatchInTheValueOfAnIncompleteOneIsNoRecord(int highWatermark) throws IOException {
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     ByteBuffer forged = ByteBuffer.allocate(1_000).put(disk.content(active));
     int tornAt = forged.position();
     forged.put(fromTwin(0)).putLong(tornAt, RECORDS).putInt(tornAt + RecordBatch.LENGTH_AT, 900);
@@ -138,8 +138,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
     config = config.with(TopicSettings.SEGMENT_BYTES, 10_000);
     log.roll();
     disk.killProcess();
-    disk.put(
-        segments().get(segments().size() - 1), Arrays.copyOf(batchWithArrangedChecksum(), 4_096));
+    disk.put(segments().getLast(), Arrays.copyOf(batchWithArrangedChecksum(), 4_096));
 
     log = open(new OpenState(false, RECORDS, 0, highWatermark));
 
@@ -156,7 +155,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
       bytes.put(TestBatches.placed(RECORDS + 1, 2, NOW_MS, "real"));
     }
     disk.killProcess();
-    disk.put(segments().get(segments().size() - 1), Arrays.copyOf(bytes.array(), bytes.position()));
+    disk.put(segments().getLast(), Arrays.copyOf(bytes.array(), bytes.position()));
 
     log = open(new OpenState(false, RECORDS, 0, RECORDS + 1));
 
@@ -173,7 +172,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
     }
     bytes.put(RecordBatch.LENGTH_AT, (byte) 1);
     disk.killProcess();
-    disk.put(segments().get(segments().size() - 1), bytes.array());
+    disk.put(segments().getLast(), bytes.array());
 
     log = open(new OpenState(false, RECORDS, 0, RECORDS));
 
@@ -186,7 +185,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
    */
   @Test
   void aBatchWithADamagedLengthAndValueHidesNoLaterOne() throws IOException {
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     long first = log.published().endOffsetOf(segments().size() - 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "second"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "after the checkpoint"), 2);
@@ -210,7 +209,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
     int valueBytes = forged.remaining() + 50;
     log.appendAsLeader(TestBatches.of(NOW_MS, "x".repeat(valueBytes), "y", "z"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     ByteBuffer bytes = ByteBuffer.wrap(disk.content(active));
     int inValue = RecordBatch.HEADER_BYTES + 20;
     bytes.position(inValue).put(forged).putLong(inValue, RECORDS + 1);
@@ -373,7 +372,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
   void theEpochsOfLostRecordsDoNotCondemnThoseThatTookTheirOffsets(int lostOfOldEpoch, int batches)
       throws IOException {
     log.roll();
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     for (int i = 0; i < lostOfOldEpoch; i++) {
       log.appendAsLeader(TestBatches.of(NOW_MS, "lost"), 2);
     }
@@ -428,7 +427,7 @@ class DamageAfterCrashTest extends TwinLogFixture {
     for (int i = 0; i <= laterBatches; i++) {
       log.appendAsLeader(TestBatches.of(NOW_MS, "later"), 2);
     }
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     ByteBuffer bytes = ByteBuffer.wrap(disk.content(active));
     disk.killProcess();
     disk.put(active, bytes.putLong(0, 1 << 24).putLong(second, 2_049).array());

@@ -242,23 +242,23 @@ public final class DamagedFollower {
   }
 
   private String damage(Path file, byte[] bytes, int batch, Random random) {
-    switch (random.nextInt(10)) {
+    return switch (random.nextInt(10)) {
       case 0 -> {
         isCutOrLost = true;
         disk.lose(file);
-        return "lost";
+        yield "lost";
       }
       case 1 -> {
         int size = batch + (random.nextBoolean() ? 0 : random.nextInt(RecordBatch.HEADER_BYTES));
         isCutOrLost = true;
         disk.put(file, Arrays.copyOf(bytes, size));
-        return "cut to " + size;
+        yield "cut to " + size;
       }
       case 2 -> {
         int end = Math.min(bytes.length, batch + 1 + random.nextInt(200));
         Arrays.fill(bytes, batch, end, (byte) 0);
         disk.put(file, bytes);
-        return "zeros from %d to %d".formatted(batch, end);
+        yield "zeros from %d to %d".formatted(batch, end);
       }
       default -> {
         int field =
@@ -272,8 +272,8 @@ public final class DamagedFollower {
         int bit = random.nextInt(Byte.SIZE);
         bytes[batch + field] ^= (byte) (1 << bit);
         disk.put(file, bytes);
-        return "bit %d of byte %d in the batch at %d".formatted(bit, field, batch);
+        yield "bit %d of byte %d in the batch at %d".formatted(bit, field, batch);
       }
-    }
+    };
   }
 }

@@ -161,7 +161,7 @@ class DamagedProducerStateTest extends TwinLogFixture {
     int kept = log.published().activeBytes();
     log.appendAsLeader(TestBatches.of(NOW_MS, "kept"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
-    Path segment = segments().get(segments().size() - 1);
+    Path segment = segments().getLast();
     ByteBuffer copy = ByteBuffer.wrap(disk.content(segment)).position(kept);
     disk.corrupt(segment, kept + RecordBatch.HEADER_BYTES + 3);
     crashWithFlippedBit(marker);
@@ -182,7 +182,7 @@ class DamagedProducerStateTest extends TwinLogFixture {
     int marker = log.published().activeBytes();
     endTransaction(ControlRecordType.ABORT);
     log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
-    Path segment = segments().get(segments().size() - 1);
+    Path segment = segments().getLast();
     byte[] intact = disk.content(segment);
     crashWithFlippedBit(marker);
     assertThat(log.integrity().awaitsReplay()).as("while the damage lasts").isFalse();
@@ -235,7 +235,7 @@ class DamagedProducerStateTest extends TwinLogFixture {
     log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
     log.flush();
     disk.killProcess();
-    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.BASE_SEQUENCE_AT + 3);
+    disk.corrupt(segments().getLast(), RecordBatch.BASE_SEQUENCE_AT + 3);
 
     log = open(new OpenState(false, RECORDS + 1, 0, RECORDS + 1));
 
@@ -253,8 +253,7 @@ class DamagedProducerStateTest extends TwinLogFixture {
   private void crashWithFlippedBit(int batchOfActiveSegment) throws IOException {
     long end = log.view().logEndOffset();
     disk.killProcess();
-    disk.corrupt(
-        segments().get(segments().size() - 1), batchOfActiveSegment + RecordBatch.HEADER_BYTES + 3);
+    disk.corrupt(segments().getLast(), batchOfActiveSegment + RecordBatch.HEADER_BYTES + 3);
     log = open(new OpenState(false, 0, log.logStartOffset(), end));
   }
 }

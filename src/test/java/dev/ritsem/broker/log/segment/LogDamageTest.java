@@ -85,7 +85,7 @@ class LogDamageTest extends TwinLogFixture {
     config = config.with(TopicSettings.RETENTION_MS, 10_000L);
     log.roll();
     log.appendAsLeader(TestBatches.of(NOW_MS, "old"), 2);
-    Path file = segments().get(segments().size() - 1);
+    Path file = segments().getLast();
     byte[] backup = disk.content(file);
     clock.advanceMs(20_000);
     log.appendAsLeader(TestBatches.of(clock.nowMs(), "new"), 2);
@@ -113,7 +113,7 @@ class LogDamageTest extends TwinLogFixture {
     clock.advanceMs(2_000);
     log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "tail"), 2);
-    Path file = segments().get(segments().size() - 1);
+    Path file = segments().getLast();
     byte[] bytes = disk.content(file);
     ByteBuffer.wrap(bytes).putInt(RecordBatch.LAST_OFFSET_DELTA_AT, 1);
     disk.put(file, bytes);
@@ -138,7 +138,7 @@ class LogDamageTest extends TwinLogFixture {
   void evenFreshRecordsAreVerifiedBeforeAnotherReplicaReliesOnThem() throws IOException {
     log.roll();
     log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
-    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.HEADER_BYTES);
+    disk.corrupt(segments().getLast(), RecordBatch.HEADER_BYTES);
 
     assertThat(log.integrity().readForRepair(RECORDS, 1, bytes -> true).hasRemaining()).isFalse();
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS, RECORDS + 1));
@@ -149,7 +149,7 @@ class LogDamageTest extends TwinLogFixture {
     assertThat(log.integrity().readForRepair(RECORDS - 1, 1, bytes -> true).hasRemaining())
         .isTrue();
 
-    disk.lose(segments().get(segments().size() - 1));
+    disk.lose(segments().getLast());
 
     assertThat(log.integrity().readForRepair(RECORDS - 1, 1, bytes -> true).hasRemaining())
         .isFalse();
@@ -157,7 +157,7 @@ class LogDamageTest extends TwinLogFixture {
 
   @Test
   void aTruncationSetsDamagedRecordsAside() throws IOException {
-    Path last = segments().get(segments().size() - 1);
+    Path last = segments().getLast();
     int size = disk.content(last).length;
     long baseOffset = log.published().segments().get(segments().size() - 1).baseOffset();
     disk.corrupt(last, RecordBatch.HEADER_BYTES);
@@ -192,7 +192,7 @@ class LogDamageTest extends TwinLogFixture {
     clock.advanceMs(2_000);
     log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "newest"), 2);
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     ByteBuffer bytes = ByteBuffer.wrap(disk.content(active)).putLong(0, RECORDS + 1 + raisedBy);
     if (isUnreadable) {
       bytes.put(second + RecordBatch.MAGIC_AT, (byte) 7);
@@ -214,7 +214,7 @@ class LogDamageTest extends TwinLogFixture {
     clock.advanceMs(2_000);
     log.appendAsLeader(TestBatches.of(NOW_MS, "fresh"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "newest"), 2);
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     disk.put(active, ByteBuffer.wrap(disk.content(active)).putLong(0, RECORDS + raisedBy).array());
 
     assertThatThrownBy(() -> log.view().read(RECORDS + 1, 300, true, Long.MAX_VALUE))
@@ -251,7 +251,7 @@ class LogDamageTest extends TwinLogFixture {
   void appendsContinueBehindKnownDamageAtTheEndOfAnIdleLog() throws IOException {
     log.appendAsLeader(TestBatches.of(NOW_MS, "cut"), 2);
     clock.advanceMs(2_000);
-    Path active = segments().get(segments().size() - 1);
+    Path active = segments().getLast();
     disk.put(active, Arrays.copyOf(disk.content(active), disk.content(active).length - 10));
     log.view().readAhead(RECORDS, 300);
     log.footprint().closeIdleFiles();
@@ -355,7 +355,7 @@ class LogDamageTest extends TwinLogFixture {
     log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
     log.advanceHighWatermark(Long.MAX_VALUE);
     log.deleteRecordsBefore(RECORDS + 1);
-    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.MAGIC_AT);
+    disk.corrupt(segments().getLast(), RecordBatch.MAGIC_AT);
     log.appendAsLeader(TestBatches.of(NOW_MS, "x".repeat(300)), 2);
     log.roll();
     disk.lose(LogFileNames.file(DIRECTORY, RECORDS + 3, LogFileNames.PRODUCER_SNAPSHOT));
@@ -422,7 +422,7 @@ class LogDamageTest extends TwinLogFixture {
     log.appendAsLeader(TestBatches.of(NOW_MS, "damaged"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "uncommitted"), 2);
     log.appendAsLeader(TestBatches.of(NOW_MS, "uncommitted"), 2);
-    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.LAST_OFFSET_DELTA_AT + 2);
+    disk.corrupt(segments().getLast(), RecordBatch.LAST_OFFSET_DELTA_AT + 2);
 
     assertThatThrownBy(() -> log.view().read(RECORDS, 1_000, true, RECORDS + 1))
         .isInstanceOf(WireException.class);
@@ -436,7 +436,7 @@ class LogDamageTest extends TwinLogFixture {
     restart(() -> {});
     log.roll();
     log.appendAsLeader(TestBatches.of(NOW_MS, "last"), 2);
-    disk.corrupt(segments().get(segments().size() - 1), 1);
+    disk.corrupt(segments().getLast(), 1);
 
     assertThat(log.view().isGap(new OffsetRange(RECORDS, RECORDS + 1))).isFalse();
     assertThat(log.integrity().needsVerification()).isTrue();

@@ -237,8 +237,7 @@ class LogPropertyTest {
       if (known != null && known.epoch == epochOf(producerId)) {
         return known.window.isEmpty()
             ? 0
-            : RecordBatch.incrementSequence(
-                known.window.get(known.window.size() - 1).lastSequence(), 1);
+            : RecordBatch.incrementSequence(known.window.getLast().lastSequence(), 1);
       }
       if (known != null) {
         return 0;
@@ -269,11 +268,9 @@ class LogPropertyTest {
       for (Map.Entry<Long, ModelLog.Producer> entry : model.producers().entrySet()) {
         ModelLog.Producer known = entry.getValue();
         if (!known.window.isEmpty()
-            && known.window.get(known.window.size() - 1).lastOffset() >= model.logStartOffset) {
+            && known.window.getLast().lastOffset() >= model.logStartOffset) {
           note("gap");
-          int next =
-              RecordBatch.incrementSequence(
-                  known.window.get(known.window.size() - 1).lastSequence(), 2);
+          int next = RecordBatch.incrementSequence(known.window.getLast().lastSequence(), 2);
           try {
             log.appendAsLeader(
                 TestBatches.idempotent(entry.getKey(), known.epoch, next, timestamp(), 1),

@@ -337,7 +337,7 @@ class ControllerActorTest {
     Controller other =
         new ControllerProxy(actor, actors.system(), publisher).onBehalfOf("eve", "eve");
     Huge huge = new Huge("x".repeat(9_000_000));
-    var unused = one.ask(new Slow());
+    var _ = one.ask(new Slow());
     answer(busy);
 
     CompletionStage<Integer> first = one.ask(huge);
@@ -421,7 +421,7 @@ class ControllerActorTest {
             spawnIn(deployment(), ClusterFixture.settings(), core, publisher),
             actors.system(),
             publisher);
-    var unused = controller.ask(new Slow());
+    var _ = controller.ask(new Slow());
     return controller;
   }
 
@@ -434,7 +434,7 @@ class ControllerActorTest {
     registerNode(controller);
 
     journal.failNextPersisted(ControllerActor.PERSISTENCE_ID.id());
-    var unused = create(controller.onBehalfOf("eve", "eve"), "b");
+    var _ = create(controller.onBehalfOf("eve", "eve"), "b");
 
     assertThat(answer(create(controller.onBehalfOf("bob", "bob"), "c")))
         .allMatch(TopicResult::succeeded);
@@ -469,7 +469,7 @@ class ControllerActorTest {
             publisher);
     answer(controller.ask(new ReserveProducerIds()));
     journal.failNextPersisted(ControllerActor.PERSISTENCE_ID.id());
-    var unused = controller.ask(new ReserveProducerIds());
+    var _ = controller.ask(new ReserveProducerIds());
     answer(controller.ask(new ReserveProducerIds()));
     decided.drainPermits();
 
@@ -575,7 +575,7 @@ class ControllerActorTest {
     registerNode(controller);
 
     journal.failNextPersisted(ControllerActor.PERSISTENCE_ID.id());
-    var unused = create(controller, "b");
+    var _ = create(controller, "b");
     answer(create(controller, "c"));
 
     assertThat(journal.persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))

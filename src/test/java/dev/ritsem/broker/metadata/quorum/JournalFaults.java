@@ -82,7 +82,7 @@ final class JournalFaults {
     if (entries.isEmpty()) {
       return;
     }
-    Extent entry = random.nextInt(4) == 0 ? entries.get(entries.size() - 1) : pick(entries);
+    Extent entry = random.nextInt(4) == 0 ? entries.getLast() : pick(entries);
     if (isElsewhere(node, entry.index()) && damagedEntries.add(entry.index())) {
       spoil(bytes, entry.from(), entry.to());
       overwrite(node, segment, bytes);

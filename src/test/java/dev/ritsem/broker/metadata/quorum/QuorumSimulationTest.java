@@ -319,7 +319,7 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
         } else if (sound && simulation.nodes.size() > 1) {
           removed.add(node.id);
           UUID disk = epoch.voterSet().incarnationOf(node.id);
-          CompletableFuture<?> unused =
+          CompletableFuture<?> _ =
               change(writer, node.id, disk == null ? VoterSet.ABSENT : disk, false)
                   .thenAccept(index -> {
                     simulation.seen(QuorumSimulation.VOTER_REMOVED);
@@ -373,7 +373,7 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
       if (!isKnown(named)) {
         return;
       }
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           change(writer, id, VoterSet.ABSENT, true)
               .whenComplete((index, failure) -> {
                 if (index != null) {
@@ -388,7 +388,7 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
 
     /** The voter is in the set, if this is still the writer. */
     private void checkRemovalFailed(BrokerId id, WriterCore writer) {
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           writer.confirm(simulation.nowMs()).thenAccept(current -> removed.remove(id));
     }
 

@@ -86,7 +86,7 @@ final class SimulatedController {
     toldSnapshot = told.snapshot;
     // Only one actor at a time uses this node's journal.
     int mine = life;
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         writer
             .confirm(simulation.nowMs())
             .whenComplete((confirmed, failure) -> {
@@ -225,7 +225,7 @@ final class SimulatedController {
     }
     underWay++;
     int mine = life;
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         writer
             .append(epoch, command.encode(), simulation.nowMs())
             .whenComplete((index, failure) -> {

@@ -388,7 +388,7 @@ class VoterLogTest {
   }
 
   private Path lastSegment() {
-    return segments().get(segments().size() - 1);
+    return segments().getLast();
   }
 
   private Map<Path, ByteBuffer> contents() throws IOException {

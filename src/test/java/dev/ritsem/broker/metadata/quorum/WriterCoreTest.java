@@ -43,7 +43,7 @@ class WriterCoreTest {
 
   @Test
   void aLongTailIsReadForAsLongAsItArrives() {
-    CompletableFuture<Confirmed> unused = writer.confirm(0);
+    var _ = writer.confirm(0);
     VoterId voter = new VoterId(NODE, new UUID(1, 1));
     writer.receive(new VoteResponse(voter, WRITER, 1, 5, 0, 0, VoterSet.NONE, List.of()), 0);
 

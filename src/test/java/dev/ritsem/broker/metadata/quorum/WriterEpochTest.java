@@ -118,7 +118,7 @@ class WriterEpochTest {
     accept(1, 11);
     accept(2, 11);
     accept(3, 11);
-    CompletableFuture<Long> unused = change(3, false);
+    var _ = change(3, false);
     accept(1, 12);
     sent.clear();
 
@@ -165,7 +165,7 @@ class WriterEpochTest {
 
   @Test
   void aVoterWithoutResponsesGetsOnlyHeartbeats() {
-    CompletableFuture<Long> unused = writerEpoch.append(ByteBuffer.allocate(1_000), 0, 60_000);
+    var _ = writerEpoch.append(ByteBuffer.allocate(1_000), 0, 60_000);
     accept(1, 12);
     accept(2, 12);
     sent.clear();
@@ -223,7 +223,7 @@ class WriterEpochTest {
     }
     assertThat(writerEpoch.isQuiet()).isTrue();
 
-    CompletableFuture<Long> unused = change(3, false);
+    var _ = change(3, false);
 
     assertThat(appendTo(2).entries()).extracting(QuorumEntry::kind).containsExactly(Kind.VOTER_SET);
   }
@@ -251,7 +251,7 @@ class WriterEpochTest {
     assertThat(lastSent).hasSize(3);
 
     lastSent.clear();
-    CompletableFuture<Long> unused = writerEpoch.append(ByteBuffer.allocate(1), nowMs, 99_000);
+    var _ = writerEpoch.append(ByteBuffer.allocate(1), nowMs, 99_000);
     writerEpoch.tick(nowMs + WriterEpoch.RETRY_MS - 1);
     assertThat(lastSent).isEmpty();
     writerEpoch.tick(nowMs + WriterEpoch.RETRY_MS);

@@ -145,7 +145,7 @@ class DamagedReplicaTest {
       CompletableFuture<Void> diskResponds = new CompletableFuture<>();
       Executor disk =
           task -> {
-            var unused = diskResponds.thenRunAsync(task);
+            var _ = diskResponds.thenRunAsync(task);
           };
       var verifications =
           kit.spawn(
@@ -304,7 +304,7 @@ class DamagedReplicaTest {
       BrokerId leader = Objects.requireNonNull(cluster.registration().leader());
       cluster.awaitHighWatermark(leader, RECORDS);
 
-      var unused = cluster.leader(leader).deleteRecords(8);
+      var _ = cluster.leader(leader).deleteRecords(8);
 
       Patience.await(
           "all replicas have computed the state of their producers again",

@@ -228,7 +228,7 @@ class IdleReplicasTest {
     try (ReplicationTestNode node = start()) {
       Partition partition = node.leader("topic", 0);
       CompletableFuture<Void> notified = new CompletableFuture<>();
-      Waiter unused = partition.awaitProgress(2, false, () -> notified.complete(null));
+      Waiter _ = partition.awaitProgress(2, false, () -> notified.complete(null));
       partition.append(Batches.allReplicas("c"), answers);
       assertThat(answers.next().baseOffset()).isEqualTo(2);
       Patience.await("the reader is notified", notified::isDone);

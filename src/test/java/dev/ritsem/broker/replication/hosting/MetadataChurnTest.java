@@ -157,7 +157,7 @@ class MetadataChurnTest {
     ReplicaHandle holder = (ReplicaHandle) node.leader("staying", 0);
     CompletableFuture<Void> freed = gate("the loop");
     CompletableFuture<Void> held = new CompletableFuture<>();
-    CompletionStage<?> unused =
+    CompletionStage<?> _ =
         holder.runOnLog("holding the loop", log -> held.complete(null) && freed.join() == null);
     held.join();
     Queue<Long> firstRetentions = new ConcurrentLinkedQueue<>();

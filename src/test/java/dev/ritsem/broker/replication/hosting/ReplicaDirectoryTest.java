@@ -138,7 +138,7 @@ class ReplicaDirectoryTest {
                     BrokerTopicMetrics.ofAllTopics()),
                 ReplicaState.INITIAL);
     for (int i = 0; i < 10; i++) {
-      var unused = open.apply(many.apply(i));
+      var _ = open.apply(many.apply(i));
     }
     CompletionStage<Log> other = open.apply(new TopicIdPartition(NEW, NAME));
 

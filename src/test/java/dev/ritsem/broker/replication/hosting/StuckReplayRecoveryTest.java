@@ -45,7 +45,7 @@ class StuckReplayRecoveryTest {
       assertThat(answers.next().isStored()).isTrue();
       written.add("new");
 
-      try (StuckReplay unused = stuckIn(cluster, ONE)) {
+      try (var _ = stuckIn(cluster, ONE)) {
         cluster.unfence(ONE);
         cluster.reconnect(ONE);
         awaitFailedRetry(cluster, ONE);
@@ -62,7 +62,7 @@ class StuckReplayRecoveryTest {
       Patience.await("one replica remains", () -> cluster.registration().replicas().size() == 1);
       cluster.kill(ONE);
 
-      try (StuckReplay unused = stuckIn(cluster, ONE)) {
+      try (var _ = stuckIn(cluster, ONE)) {
         cluster.restart(ONE);
         awaitFailedRetry(cluster, ONE);
       }

@@ -80,7 +80,7 @@ class JournalDamageTest {
         store.write(List.of(event(id, n)));
         store.force();
         List<Path> segments = segments(intact);
-        byte[] last = intact.content(segments.get(segments.size() - 1));
+        byte[] last = intact.content(segments.getLast());
         int size = RecordBatch.at(ByteBuffer.wrap(last), 0).sizeInBytes();
         batches.put(
             event(id, n), new Batch(Arrays.copyOfRange(last, last.length - size, last.length)));

@@ -30,7 +30,7 @@ class FollowerStreamTest {
   private final RecordingOwner owner = new RecordingOwner();
   private final FollowerLink link = new FollowerLink();
   private final FollowerRole role =
-      new FollowerRole(follower, EPOCH, LogConfig.defaults(), MUCH, owner, unused -> link);
+      new FollowerRole(follower, EPOCH, LogConfig.defaults(), MUCH, owner, _ -> link);
   private final FollowerFetchRequest fetch = connect();
 
   @Test

@@ -121,11 +121,11 @@ class PolicyPluginsTest {
         };
     try (PolicyPlugins policies = new PolicyPlugins(slow, null, LONG)) {
       for (int i = 0; i < 16; i++) {
-        var unused = policies.evaluate("user-" + i, List.of(TOPIC));
+        var _ = policies.evaluate("user-" + i, List.of(TOPIC));
       }
       await(() -> mayEnd.getQueueLength() == 16);
       for (int i = 0; i < 8; i++) {
-        var unused = policies.evaluate("eve", List.of(TOPIC));
+        var _ = policies.evaluate("eve", List.of(TOPIC));
       }
       var ofBob = policies.evaluate("bob", List.of(OTHER_TOPIC)).toCompletableFuture();
 

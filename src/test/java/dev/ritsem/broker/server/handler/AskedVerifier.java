@@ -36,7 +36,7 @@ public final class AskedVerifier implements TransactionVerifier {
   }
 
   public Question last() {
-    return questions.get(questions.size() - 1);
+    return questions.getLast();
   }
 
   @Override

@@ -32,7 +32,7 @@ class LeaderConfirmationTest {
           new PartitionLookup(new LedPartitions(), CoreController.ofBrokers(1).publisher()),
           (broker, api, request, version) -> {
             asked.add(new CompletableFuture<>());
-            return asked.get(asked.size() - 1);
+            return asked.getLast();
           });
 
   @ParameterizedTest
@@ -77,7 +77,7 @@ class LeaderConfirmationTest {
 
   @Test
   void aConfirmationIsNotSharedWithTheWeakerQuestion() {
-    var unused = waiting.ruleOutSuccessor(CLAIM);
+    var _ = waiting.ruleOutSuccessor(CLAIM);
     CompletableFuture<Void> ruledOut = waiting.ruleOutSuccessor(CLAIM);
     CompletableFuture<Void> confirmed = waiting.confirm(CLAIM);
     CompletableFuture<Void> ruledOutToo = waiting.ruleOutSuccessor(CLAIM);
@@ -96,7 +96,7 @@ class LeaderConfirmationTest {
     List<CompletableFuture<Void>> all = confirmMany(waiting);
     int sent = asked.size();
     assertThat(sent).isLessThan(500);
-    var unused = waiting.confirm(new LeaderClaim(CLAIM.partition(), 3, List.of(new BrokerId(3))));
+    var _ = waiting.confirm(new LeaderClaim(CLAIM.partition(), 3, List.of(new BrokerId(3))));
     assertThat(asked).hasSize(sent + 1);
 
     for (int i = 0; i < asked.size(); i++) {

@@ -28,7 +28,7 @@ class NamedGroupsTest {
     FutureReply reply = new FutureReply(new CompletableFuture<>(), new AtomicLong());
     ResponseParts<String> parts = ResponseParts.of(1, all -> broken(), reply);
 
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         CompletableFuture.completedFuture("part").thenAccept(part -> parts.put(0, part));
 
     assertThat(reply.sent()).isCompletedExceptionally();
@@ -40,7 +40,7 @@ class NamedGroupsTest {
     CoordinatorReply<String, String> callback =
         new CoordinatorReply<>(result -> result, refusal -> "", result -> broken(), reply);
 
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         CompletableFuture.completedFuture("result").thenAccept(callback::send);
 
     assertThat(reply.sent()).isCompletedExceptionally();
@@ -111,14 +111,14 @@ class NamedGroupsTest {
   void thousandsOfSmallGroupsFitIntoOneResponseWithASmallHeap() {
     List<String> ids = IntStream.range(0, GroupLimits.GROUPS_MAX).mapToObj(i -> "g" + i).toList();
 
-    RecordedGroups groups = withMetadata(500, ids.get(ids.size() - 1));
+    RecordedGroups groups = withMetadata(500, ids.getLast());
 
     FutureReply reply = describe(groups, ids);
     long heldWhileWaiting = reply.held().get();
     groups
         .last(DescribeClassicGroup.class)
         .reply()
-        .send(new ClassicGroupDescription(ids.get(ids.size() - 1), "Empty", "", "", List.of()));
+        .send(new ClassicGroupDescription(ids.getLast(), "Empty", "", "", List.of()));
 
     assertThat(errors(reply)).hasSameSizeAs(ids).containsOnly(ErrorCode.NONE);
     assertThat(heldWhileWaiting).isLessThan(16 << 20);

@@ -44,7 +44,7 @@ public abstract class RecordedCoordinators<R extends CoordinatorRequest, M>
 
   /** The last request, which is of this kind. */
   public <Q extends R> Q last(Class<Q> kind) {
-    return kind.cast(requests.get(requests.size() - 1));
+    return kind.cast(requests.getLast());
   }
 
   @Override

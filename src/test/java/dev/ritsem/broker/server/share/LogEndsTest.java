@@ -27,7 +27,7 @@ class LogEndsTest {
         };
     LogEnds ends = new LogEnds(controller.publisher(), new ClusterClient(brokers, new BrokerId(1)));
 
-    var unused = ends.of("t", 0, "User:ada");
+    var _ = ends.of("t", 0, "User:ada");
 
     assertThat(payers).containsExactly("User:ada");
   }

@@ -1003,8 +1003,7 @@ class ShareCostsTest {
   /** Further steps of the user wait until this is completed. */
   private CompletableFuture<Void> earlierStep() {
     CompletableFuture<Void> end = new CompletableFuture<>();
-    var unused =
-        memory.transients().background().run("mallory", 20 << 20, Runnable::run, turn -> end);
+    var _ = memory.transients().background().run("mallory", 20 << 20, Runnable::run, turn -> end);
     return end;
   }
 

@@ -178,7 +178,7 @@ class ShareGroupStatesTest {
   }
 
   private void initialize(String group, String account) {
-    var unused = states.initialize(group, new ShareStateChange(1, stored), account, key -> 0);
+    var _ = states.initialize(group, new ShareStateChange(1, stored), account, key -> 0);
   }
 
   private CompletableFuture<ErrorCode> deleteAll(String group, String account) {

@@ -256,7 +256,7 @@ final class ShareSimulation {
   }
 
   private long logEnd() {
-    return log.isEmpty() ? 0 : log.get(log.size() - 1).lastOffset() + 1;
+    return log.isEmpty() ? 0 : log.getLast().lastOffset() + 1;
   }
 
   /** Batches of the log with their keys. */

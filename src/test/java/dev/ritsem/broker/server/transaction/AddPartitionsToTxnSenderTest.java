@@ -105,7 +105,7 @@ class AddPartitionsToTxnSenderTest {
     controller.create(new NewTopic("u", 4, 1, Map.of()));
     RecordedTransactions transactions = new RecordedTransactions();
     transactions.refuseAll(ErrorCode.PRODUCER_FENCED, "refused");
-    var unused = ask("id");
+    var _ = ask("id");
 
     HandlerCalls.call(
         new AddPartitionsToTxnHandler(transactions.coordinator(), controller.publisher()),
@@ -123,7 +123,7 @@ class AddPartitionsToTxnSenderTest {
             .mapToObj(i -> new TopicPartition("t", i))
             .collect(Collectors.toSet());
     for (int i = 0; i < BrokerBatches.IN_FLIGHT_MAX + 10; i++) {
-      var unused = sender.addOrVerify("ada", "id-" + i, 77, (short) 3, many, true);
+      var _ = sender.addOrVerify("ada", "id-" + i, 77, (short) 3, many, true);
     }
 
     sent.get(0).answer(ErrorCode.NONE);
@@ -189,7 +189,7 @@ class AddPartitionsToTxnSenderTest {
   @Test
   void aRequestHasFewTopics() {
     for (int i = 0; i < BrokerBatches.IN_FLIGHT_MAX + 20; i++) {
-      var unused = sender.addOrVerify("eve", "id-" + i, 77, (short) 3, colliding(100), true);
+      var _ = sender.addOrVerify("eve", "id-" + i, 77, (short) 3, colliding(100), true);
     }
 
     sent.get(0).answer(ErrorCode.NONE);
@@ -201,7 +201,7 @@ class AddPartitionsToTxnSenderTest {
   @Test
   void oneAccountCannotTakeAllPlaces() {
     for (int i = 0; i < 10_000; i++) {
-      var unused = sender.addOrVerify("eve", "id-" + i, 77, (short) 3, Set.of(ONE), true);
+      var _ = sender.addOrVerify("eve", "id-" + i, 77, (short) 3, Set.of(ONE), true);
     }
     assertThat(sender.addOrVerify("eve", "more", 77, (short) 3, Set.of(ONE), true))
         .isCompletedWithValue(Map.of(ONE, ErrorCode.COORDINATOR_NOT_AVAILABLE));

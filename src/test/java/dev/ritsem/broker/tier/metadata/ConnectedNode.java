@@ -83,8 +83,7 @@ final class ConnectedNode implements AutoCloseable {
                 loops,
                 SystemClock.INSTANCE,
                 new Random(1)));
-    var unused =
-        threads.scheduleWithFixedDelay(this::refresh, 0, REFRESH_MS, TimeUnit.MILLISECONDS);
+    var _ = threads.scheduleWithFixedDelay(this::refresh, 0, REFRESH_MS, TimeUnit.MILLISECONDS);
     this.metadata =
         new TopicSegmentMetadata(
             new TopicSegmentMetadata.Parts(
@@ -100,7 +99,7 @@ final class ConnectedNode implements AutoCloseable {
 
   private void schedule(long delayMs, Runnable task) {
     if (!threads.isShutdown()) {
-      var unused = threads.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+      var _ = threads.schedule(task, delayMs, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -218,7 +217,7 @@ final class ConnectedNode implements AutoCloseable {
   public void close() {
     metadata.close();
     threads.shutdownNow();
-    var unused =
+    var _ =
         transport
             .close()
             .thenCompose(closed -> loops.close(Duration.ofSeconds(5)))

@@ -98,7 +98,7 @@ class SegmentMetadataSimulationTest {
           RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(partition);
           long start = 10L * random.nextInt(10);
           open++;
-          var unused =
+          var _ =
               node.addRemoteLogSegmentMetadata(
                       new RemoteLogSegmentMetadata(
                           id, start, start + 9, 1, 1, 1, 1, Map.of(0, start), false))
@@ -134,7 +134,7 @@ class SegmentMetadataSimulationTest {
                         ? 1 + random.nextInt(2)
                         : state.id() + 1));
         open++;
-        var unused =
+        var _ =
             node.updateRemoteLogSegmentMetadata(segments.update(id, next))
                 .whenComplete((done, problem) -> completed(node, id, next, problem));
       }

@@ -232,7 +232,7 @@ final class SimulatedMetadataTopic {
 
   private long end(int partition) {
     List<RecordBatch> log = logs.get(partition);
-    return log.isEmpty() ? 0 : log.get(log.size() - 1).nextOffset();
+    return log.isEmpty() ? 0 : log.getLast().nextOffset();
   }
 
   private ProduceResponseData append(int broker, ProduceRequestData request) {

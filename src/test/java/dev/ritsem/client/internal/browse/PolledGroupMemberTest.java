@@ -38,7 +38,7 @@ class PolledGroupMemberTest {
     Set<String> topics =
         IntStream.range(0, 3_000).mapToObj(i -> "t".repeat(200) + i).collect(Collectors.toSet());
 
-    var unused = member.resubscribe(topics);
+    var _ = member.resubscribe(topics);
 
     long retained = RetainedHeap.of(topics);
     Patience.awaitAsserted(

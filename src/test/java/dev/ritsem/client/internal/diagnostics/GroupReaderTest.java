@@ -266,7 +266,7 @@ class GroupReaderTest {
     List<DescribedGroup> all =
         request.groupIds().stream().map(id -> new DescribedGroup().setGroupId(id)).toList();
     all.forEach(one -> one.setErrorCode(ErrorCode.COORDINATOR_NOT_AVAILABLE.code()));
-    DescribedGroup last = all.get(all.size() - 1);
+    DescribedGroup last = all.getLast();
     last.setErrorCode(
         (last.groupId().equals("deleted") ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE).code());
     return new ConsumerGroupDescribeResponseData().setGroups(all);

@@ -108,7 +108,7 @@ class KeyedCoreTest {
   void aKeyThatKeepsConflictingDoesNotStarveAnother() {
     connect();
     for (int i = 0; i < 100; i++) {
-      var unused = append("connect", 0, "stale");
+      var _ = append("connect", 0, "stale");
     }
     var other = append("a", 0, "1");
     settle();
@@ -311,7 +311,7 @@ class KeyedCoreTest {
             new BatchIterator(WireRecords.bytesOf(topic.partitionData().get(0).records()))
                 .next())) {
       String key = Utils.utf8(record.key());
-      List<KeyRecord> ofKey = changed.computeIfAbsent(key, unused -> new ArrayList<>(records(key)));
+      List<KeyRecord> ofKey = changed.computeIfAbsent(key, _ -> new ArrayList<>(records(key)));
       List<KeyHeader> headers =
           record.headers().stream()
               .map(header -> new KeyHeader(header.key(), Utils.toArray(header.value())))

@@ -41,7 +41,7 @@ class BatchAllocationTest {
     queue
         .addOpen(Compression.NONE, BATCH_SIZE, 0)
         .append(0, null, ByteBuffer.allocate(8_000), List.of(), 8_000);
-    var unused = queue.takeUnsent(ProducerIdAndEpoch.NONE);
+    var _ = queue.takeUnsent(ProducerIdAndEpoch.NONE);
 
     PendingProducerBatch next = queue.addOpen(Compression.NONE, BATCH_SIZE, 0);
     next.append(0, null, ByteBuffer.allocate(1), List.of(), 1);

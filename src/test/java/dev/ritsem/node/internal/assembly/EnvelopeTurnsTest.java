@@ -54,7 +54,7 @@ class EnvelopeTurnsTest {
             new EnvelopeRequestData(),
             queuing(Reply.class),
             memory);
-    var unused =
+    var _ =
         turns.add(
             call,
             () -> {

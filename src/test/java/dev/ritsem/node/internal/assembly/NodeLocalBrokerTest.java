@@ -141,7 +141,7 @@ class NodeLocalBrokerTest {
           reply.hold(1 << 20);
           failures.add(() -> reply.closeConnection("as the test wants"));
         });
-    var unused = read(ADA);
+    var _ = read(ADA);
     assertThat(memory.transients().byOwner().get(ADA)).isEqualTo(1 << 20);
 
     failures.remove().run();
@@ -192,7 +192,7 @@ class NodeLocalBrokerTest {
   void theEnvelopesOfOneUserDoNotHoldUpThoseOfAnother() {
     List<String> served = serveEnvelopes(10);
     for (String user : List.of(MALLORY, MALLORY, MALLORY, MALLORY, ADA)) {
-      var unused = queueEnvelope(user, 1);
+      var _ = queueEnvelope(user, 1);
     }
 
     loop.runTasks();
@@ -204,7 +204,7 @@ class NodeLocalBrokerTest {
   void quickEnvelopesDoNotEachWaitForASlowOneOfAnotherUser() {
     List<String> served = serveEnvelopes(10);
     for (String user : List.of(MALLORY, MALLORY, MALLORY, ADA, ADA, ADA)) {
-      var unused = queueEnvelope(user, 1);
+      var _ = queueEnvelope(user, 1);
     }
 
     loop.runTasks();
@@ -233,7 +233,7 @@ class NodeLocalBrokerTest {
   @Test
   void anEnvelopeThatExpiresAfterItHasBegunIsChargedOnce() {
     serve(ApiKeys.ENVELOPE, (request, context, reply) -> {});
-    var unused = queueEnvelope(ADA, VALUE_BYTES);
+    var _ = queueEnvelope(ADA, VALUE_BYTES);
     loop.runTasks();
 
     expire();
@@ -328,7 +328,7 @@ class NodeLocalBrokerTest {
     ApiMessage read = new ReadShareGroupStateRequestData();
     PayerTag.add(read, ADA);
 
-    var unused = client.send(SELF, ApiKeys.READ_SHARE_GROUP_STATE, read, (short) 0);
+    var _ = client.send(SELF, ApiKeys.READ_SHARE_GROUP_STATE, read, (short) 0);
     loop.runTasks();
 
     assertThat(accounts).containsExactly(InProcessConnection.ACCOUNT);

@@ -154,7 +154,7 @@ class RestartingNodeTest {
   // At once, or after the start that is about to return.
   @Test
   void aKilledNodeDoesNotRestart() throws Exception {
-    var unused = node.start("restarting");
+    var _ = node.start("restarting");
     Life life = serving(next());
 
     node.kill().toCompletableFuture().get();

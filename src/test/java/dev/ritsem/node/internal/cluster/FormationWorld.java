@@ -88,7 +88,7 @@ final class FormationWorld {
       case 4 -> nodes.forEach(other -> spoil(any, other, link));
       case 5 -> spoil(any, nodes.get(random.nextInt(nodes.size())), link);
       // A majority keeps its data.
-      case 6 -> restart(nodes.get(nodes.size() - 1), nodes.size() > 3);
+      case 6 -> restart(nodes.getLast(), nodes.size() > 3);
       default -> restart(any, /* wipes= */ false);
     }
     long gapMs = random.nextInt(FAULT_GAP_MS_MAX);

@@ -65,7 +65,7 @@ class MemoryWatchTest {
     budget.charge("ada", MemoryUse.PRODUCERS).resize(2 << 20);
     budget.charge("eve", MemoryUse.GROUPS).resize(9 << 20);
     budget.charge("bob", MemoryUse.GROUPS).resize(1 << 20);
-    var unused = budget.transients().claim("cyd", 3 << 20, () -> {});
+    var _ = budget.transients().claim("cyd", 3 << 20, () -> {});
     collectedAt(0.84);
     assertThat(admits()).isTrue();
     assertThat(watch.shortage()).isNull();

@@ -174,7 +174,7 @@ class MetadataMemoryTest {
     assertThatThrownBy(
             () -> {
               while (true) {
-                var unused = memory.reserve(creationOf("a", 1));
+                var _ = memory.reserve(creationOf("a", 1));
               }
             })
         .isInstanceOf(WireException.class);
@@ -251,7 +251,7 @@ class MetadataMemoryTest {
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 200; i++) {
-                var unused = memory.reserve(creationOf(SystemTopics.CONSUMER_OFFSETS, 1));
+                var _ = memory.reserve(creationOf(SystemTopics.CONSUMER_OFFSETS, 1));
               }
             })
         .isInstanceOf(WireException.class);

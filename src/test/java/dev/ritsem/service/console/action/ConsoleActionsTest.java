@@ -126,7 +126,7 @@ class ConsoleActionsTest {
             new StringSerializer(),
             new StringSerializer())) {
       for (int i = 0; i < records; i++) {
-        var unused = producer.send(new ProducerRecord<>(topic, "key " + i, "value"));
+        var _ = producer.send(new ProducerRecord<>(topic, "key " + i, "value"));
       }
     }
   }

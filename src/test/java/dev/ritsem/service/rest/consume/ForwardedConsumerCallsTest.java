@@ -25,7 +25,7 @@ class ForwardedConsumerCallsTest {
       calls.begin(
           "ada",
           receipt -> {
-            var unused = receipt.thenAccept(delivered::complete);
+            var _ = receipt.thenAccept(delivered::complete);
             return reply;
           });
 

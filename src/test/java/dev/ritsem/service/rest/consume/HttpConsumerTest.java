@@ -86,7 +86,7 @@ class HttpConsumerTest {
   void anAbortedConsumerKeepsNoPartitionsWhileItsPollWaits() throws Exception {
     CompletableFuture<Void> otherReads = new CompletableFuture<>();
     for (int i = 0; i < 4; i++) {
-      var unused = reader.inTurn(user.account(), peak -> otherReads);
+      var _ = reader.inTurn(user.account(), peak -> otherReads);
     }
     WeakReference<TopicPartition> partition = assign();
     CompletableFuture<Reply> poll =

@@ -199,7 +199,7 @@ class RecordPollTest {
         MemoryRecords.withRecords(Compression.gzip().build(), new SimpleRecord(new byte[600_000]));
     Queue<Runnable> waiting = new ArrayDeque<>();
     threads = waiting::add;
-    var unused = start("User:ada", 1_000_000);
+    var _ = start("User:ada", 1_000_000);
 
     waiting.remove().run();
     assertThat(budget.transients().used()).as("the record").isGreaterThan(600_000);
@@ -211,7 +211,7 @@ class RecordPollTest {
 
   @Test
   void aPollOfSmallRecordsIsNeverRefused() {
-    var unused = budget.transients().pin("User:ada", budget.limit());
+    var _ = budget.transients().pin("User:ada", budget.limit());
 
     assertThat(poll()).hasSize(2);
   }

@@ -129,7 +129,7 @@ class LongStringsTest {
   /** At the end of a v3 stream, behind the last record. */
   private static boolean hasRest(byte[] body) {
     ObjectStream objects = new ObjectStream();
-    var unused = objects.add(Arrays.copyOfRange(body, body.length - 3_900_000, body.length));
+    var _ = objects.add(Arrays.copyOfRange(body, body.length - 3_900_000, body.length));
     return objects.isInside();
   }
 }

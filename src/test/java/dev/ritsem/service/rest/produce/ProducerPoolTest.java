@@ -56,7 +56,7 @@ class ProducerPoolTest {
   /** Returns what ends the work. */
   private CompletableFuture<Boolean> borrow(String user, int partitions, Set<Integer> written) {
     CompletableFuture<Boolean> end = new CompletableFuture<>();
-    var unused =
+    var _ =
         pool.lend(
             user,
             new TopicLeaders("wide", Uuid.ONE_UUID, partitions, partition -> null),
@@ -84,7 +84,7 @@ class ProducerPoolTest {
 
   @Test
   void aUserCannotBorrowMoreCopiesOfMetadataThanItsMemoryAllows() {
-    var unused = borrow("ada", 4_000, Set.of(0));
+    var _ = borrow("ada", 4_000, Set.of(0));
 
     assertThatThrownBy(() -> borrow("ada", 4_000, Set.of(0))).isInstanceOf(HttpException.class);
     assertThat(borrow("bob", 1, Set.of(0))).isNotDone();
@@ -99,7 +99,7 @@ class ProducerPoolTest {
 
     awaitAsserted(() -> assertThat(held(PooledProducer.IDLE)).isGreaterThan(150_000));
     assertThat(held("ada")).isZero();
-    var unused = borrow("bob", 1, Set.of(0));
+    var _ = borrow("bob", 1, Set.of(0));
     assertThat(lent.get(1)).isSameAs(lent.get(0));
     assertThat(held("bob")).isGreaterThan(150_000);
     assertThat(held(PooledProducer.IDLE)).isZero();
@@ -114,7 +114,7 @@ class ProducerPoolTest {
     borrow("ada", 1, Set.of(0)).complete(true);
     assertThat(lent.get(1)).isNotSameAs(lent.get(0));
 
-    var unused = List.of(borrow("ada", 1, Set.of(0)), borrow("mallory", 1, Set.of(0)));
+    var _ = List.of(borrow("ada", 1, Set.of(0)), borrow("mallory", 1, Set.of(0)));
     assertThat(held("ada")).isLessThan(50_000);
     assertThat(lent.get(3)).isSameAs(lent.get(0));
   }
@@ -152,7 +152,7 @@ class ProducerPoolTest {
     memory.transients().limitTo(1_000);
 
     assertThat(memory.used()).isZero();
-    var unused = borrow("ada", 1, Set.of(0));
+    var _ = borrow("ada", 1, Set.of(0));
     assertThat(lent.get(1)).isNotSameAs(lent.get(0));
   }
 }

@@ -172,7 +172,7 @@ class SchemaEncoderTest {
   @Test
   void aValueWithManyElementsNeedsRoomInTheBudget() {
     MemoryBudget budget = new MemoryBudget(100 << 20);
-    var unused = budget.transients().pin(account("ada"), budget.limit());
+    var _ = budget.transients().pin(account("ada"), budget.limit());
     ManualAttempts attempts = new ManualAttempts();
 
     var encoded =
@@ -190,7 +190,7 @@ class SchemaEncoderTest {
   @Test
   void aSchemaThatIsNotSmallNeedsRoomInTheBudget() {
     MemoryBudget budget = new MemoryBudget(100 << 20);
-    var unused = budget.transients().pin(account("ada"), budget.limit());
+    var _ = budget.transients().pin(account("ada"), budget.limit());
 
     var encoded =
         encodeKeyAndValue(
@@ -408,7 +408,7 @@ class SchemaEncoderTest {
     MemoryBudget budget = new MemoryBudget(100 << 20);
     assertThat(encodeText(type, budget, large).fault()).isNull();
 
-    var unused = budget.transients().pin(account("ada"), budget.limit());
+    var _ = budget.transients().pin(account("ada"), budget.limit());
 
     assertThat(encodeText(type, budget, ordinary).fault()).isNull();
     assertThat(encodeText(type, budget, large).fault())

@@ -103,22 +103,15 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
 
   @Override
   public void handle(GroupRequest request, long nowMs, StateMachineOutput<GroupEvent> output) {
-    if (request instanceof Heartbeat heartbeat) {
-      sessions.handle(heartbeat, nowMs, output);
-    } else if (request instanceof JoinGroup join) {
-      joins.handle(join, nowMs, output);
-    } else if (request instanceof SyncGroup sync) {
-      syncs.handle(sync, nowMs, output);
-    } else if (request instanceof LeaveGroup leave) {
-      departures.handle(leave, nowMs, output);
-    } else if (request instanceof ReleaseHeartbeat release) {
-      sessions.release(release.memberId(), output);
-    } else if (request instanceof MemberDisconnected disconnected) {
-      sessions.handle(disconnected, nowMs, output);
-    } else if (request instanceof DescribeClassicGroup describe) {
-      describe(describe, output);
-    } else {
-      throw new IllegalArgumentException("not a classic protocol request: " + request);
+    switch (request) {
+      case Heartbeat heartbeat -> sessions.handle(heartbeat, nowMs, output);
+      case JoinGroup join -> joins.handle(join, nowMs, output);
+      case SyncGroup sync -> syncs.handle(sync, nowMs, output);
+      case LeaveGroup leave -> departures.handle(leave, nowMs, output);
+      case ReleaseHeartbeat release -> sessions.release(release.memberId(), output);
+      case MemberDisconnected disconnected -> sessions.handle(disconnected, nowMs, output);
+      case DescribeClassicGroup describe -> describe(describe, output);
+      default -> throw new IllegalArgumentException("not a classic protocol request: " + request);
     }
   }
 

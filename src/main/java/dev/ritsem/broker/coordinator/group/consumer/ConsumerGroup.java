@@ -112,42 +112,39 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
   }
 
   private void decide(GroupRequest request, long nowMs, StateMachineOutput<GroupEvent> output) {
-    if (request instanceof ConsumerHeartbeat heartbeat) {
-      notePermissions(heartbeat, nowMs, output);
-      heartbeats.handle(heartbeat, nowMs, output);
-      PatternMatch match = heartbeat.match();
-      if (match != null && match.imageVersion() < core.image().version()) {
-        // Topics were created while the pattern was matched.
-        output.schedule(TOPICS_TIMER, PATTERNS_EVERY_MS);
+    switch (request) {
+      case ConsumerHeartbeat heartbeat -> {
+        notePermissions(heartbeat, nowMs, output);
+        heartbeats.handle(heartbeat, nowMs, output);
+        PatternMatch match = heartbeat.match();
+        if (match != null && match.imageVersion() < core.image().version()) {
+          // Topics were created while the pattern was matched.
+          output.schedule(TOPICS_TIMER, PATTERNS_EVERY_MS);
+        }
       }
-    } else if (request instanceof PatternsMatched matched) {
-      if (matched.matches().isEmpty()) {
-        output.schedule(TOPICS_TIMER, PATTERNS_EVERY_MS);
+      case PatternsMatched matched -> {
+        if (matched.matches().isEmpty()) {
+          output.schedule(TOPICS_TIMER, PATTERNS_EVERY_MS);
+        }
+        // Without memory the patterns keep their topics until they are matched again.
+        if (output.hasMemory(matched.matches().stream().mapToLong(core::growthBy).sum())) {
+          matched.matches().forEach(match -> core.matched(match, nowMs, output));
+        }
+        if (core.topicsDiffer()) {
+          core.raiseEpoch(nowMs, output);
+        }
       }
-      // Without memory the patterns keep their topics until they are matched again.
-      if (output.hasMemory(matched.matches().stream().mapToLong(core::growthBy).sum())) {
-        matched.matches().forEach(match -> core.matched(match, nowMs, output));
+      case DescribeConsumerGroup describe -> output.answer(describe.reply(), describe());
+      case MemberDisconnected disconnected -> {
+        heartbeats.answerWaiting(disconnected.memberId(), nowMs, output);
+        disconnected(disconnected, output);
       }
-      if (core.topicsDiffer()) {
-        core.raiseEpoch(nowMs, output);
-      }
-    } else if (request instanceof DescribeConsumerGroup describe) {
-      output.answer(describe.reply(), describe());
-    } else if (request instanceof MemberDisconnected disconnected) {
-      heartbeats.answerWaiting(disconnected.memberId(), nowMs, output);
-      disconnected(disconnected, output);
-    } else if (request instanceof ReleaseHeartbeat release) {
-      heartbeats.answerWaiting(release.memberId(), nowMs, output);
-    } else if (request instanceof JoinGroup join) {
-      classicMembers.join(join, nowMs, output);
-    } else if (request instanceof SyncGroup sync) {
-      classicMembers.sync(sync, output);
-    } else if (request instanceof Heartbeat heartbeat) {
-      classicMembers.heartbeat(heartbeat, output);
-    } else if (request instanceof LeaveGroup leave) {
-      classicMembers.leave(leave, nowMs, output);
-    } else {
-      throw new IllegalArgumentException("not a consumer protocol request: " + request);
+      case ReleaseHeartbeat release -> heartbeats.answerWaiting(release.memberId(), nowMs, output);
+      case JoinGroup join -> classicMembers.join(join, nowMs, output);
+      case SyncGroup sync -> classicMembers.sync(sync, output);
+      case Heartbeat heartbeat -> classicMembers.heartbeat(heartbeat, output);
+      case LeaveGroup leave -> classicMembers.leave(leave, nowMs, output);
+      default -> throw new IllegalArgumentException("not a consumer protocol request: " + request);
     }
   }
 

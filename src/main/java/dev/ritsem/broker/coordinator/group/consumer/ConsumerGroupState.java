@@ -61,20 +61,21 @@ public record ConsumerGroupState(
 
   @Override
   public ConsumerGroupState apply(GroupEvent event) {
-    if (event instanceof ConsumerGroupMetadata group) {
-      return withGroup(group.epoch(), group.metadataHash(), assignmentEpoch);
-    } else if (event instanceof ConsumerGroupMemberMetadata member) {
-      return with(member.memberId(), known -> known.withMetadata(member));
-    } else if (event instanceof ConsumerGroupTargetAssignmentMetadata target) {
-      return withGroup(epoch, metadataHash, target.assignmentEpoch());
-    } else if (event instanceof ConsumerGroupTargetAssignmentMember target) {
-      return with(target.memberId(), known -> known.towards(target.partitions()));
-    } else if (event instanceof ConsumerGroupCurrentMemberAssignment current) {
-      return with(current.memberId(), known -> known.at(CurrentAssignment.of(current)));
-    } else if (event instanceof ConsumerGroupRegularExpression pattern) {
-      return withPattern(pattern.regularExpression(), pattern);
-    }
-    return without((RecordRemoved) event);
+    return switch (event) {
+      case ConsumerGroupMetadata group ->
+          withGroup(group.epoch(), group.metadataHash(), assignmentEpoch);
+      case ConsumerGroupMemberMetadata member ->
+          with(member.memberId(), known -> known.withMetadata(member));
+      case ConsumerGroupTargetAssignmentMetadata target ->
+          withGroup(epoch, metadataHash, target.assignmentEpoch());
+      case ConsumerGroupTargetAssignmentMember target ->
+          with(target.memberId(), known -> known.towards(target.partitions()));
+      case ConsumerGroupCurrentMemberAssignment current ->
+          with(current.memberId(), known -> known.at(CurrentAssignment.of(current)));
+      case ConsumerGroupRegularExpression pattern ->
+          withPattern(pattern.regularExpression(), pattern);
+      default -> without((RecordRemoved) event);
+    };
   }
 
   private ConsumerGroupState without(RecordRemoved removed) {

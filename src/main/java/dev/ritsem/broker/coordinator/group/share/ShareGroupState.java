@@ -61,23 +61,24 @@ public record ShareGroupState(
 
   @Override
   public ShareGroupState apply(GroupEvent event) {
-    if (event instanceof ShareGroupMetadata group) {
-      return with(group.epoch(), group.metadataHash(), assignmentEpoch, assignedAtMs);
-    } else if (event instanceof ShareGroupTargetAssignmentMetadata target) {
-      return with(epoch, metadataHash, target.assignmentEpoch(), target.assignmentTimestampMs());
-    } else if (event instanceof ShareGroupMemberMetadata member) {
-      return with(member.memberId(), known -> known.withMetadata(member));
-    } else if (event instanceof ShareGroupTargetAssignmentMember target) {
-      return with(target.memberId(), known -> known.towards(target.partitions()));
-    } else if (event instanceof ShareGroupCurrentMemberAssignment current) {
-      return with(
-          current.memberId(),
-          known ->
-              known.at(current.memberEpoch(), current.previousMemberEpoch(), current.partitions()));
-    } else if (event instanceof ShareGroupStatePartitionMetadata state) {
-      return with(state);
-    }
-    return without((RecordRemoved) event);
+    return switch (event) {
+      case ShareGroupMetadata group ->
+          with(group.epoch(), group.metadataHash(), assignmentEpoch, assignedAtMs);
+      case ShareGroupTargetAssignmentMetadata target ->
+          with(epoch, metadataHash, target.assignmentEpoch(), target.assignmentTimestampMs());
+      case ShareGroupMemberMetadata member ->
+          with(member.memberId(), known -> known.withMetadata(member));
+      case ShareGroupTargetAssignmentMember target ->
+          with(target.memberId(), known -> known.towards(target.partitions()));
+      case ShareGroupCurrentMemberAssignment current ->
+          with(
+              current.memberId(),
+              known ->
+                  known.at(
+                      current.memberEpoch(), current.previousMemberEpoch(), current.partitions()));
+      case ShareGroupStatePartitionMetadata state -> with(state);
+      default -> without((RecordRemoved) event);
+    };
   }
 
   private ShareGroupState without(RecordRemoved removed) {

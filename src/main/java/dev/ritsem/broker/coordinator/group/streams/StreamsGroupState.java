@@ -58,22 +58,22 @@ public record StreamsGroupState(
 
   @Override
   public StreamsGroupState apply(GroupEvent event) {
-    if (event instanceof StreamsGroupMetadata metadata) {
-      return new StreamsGroupState(metadata, assignment, topology, all);
-    } else if (event instanceof StreamsGroupTargetAssignmentMetadata target) {
-      return new StreamsGroupState(group, target, topology, all);
-    } else if (event instanceof StreamsGroupTopology now) {
-      return new StreamsGroupState(group, assignment, now.topology(), all);
-    } else if (event instanceof StreamsGroupMemberMetadata member) {
-      return with(member.groupId(), member.memberId(), known -> known.withMetadata(member));
-    } else if (event instanceof StreamsGroupTargetAssignmentMember target) {
-      return with(target.groupId(), target.memberId(), known -> known.towards(target.tasks()));
-    } else if (event instanceof StreamsGroupCurrentMemberAssignment current) {
-      return with(current.groupId(), current.memberId(), known -> known.at(current));
-    } else if (event instanceof RecordRemoved removed) {
-      return without(removed);
-    }
-    throw new IllegalStateException("unknown event: " + event);
+    return switch (event) {
+      case StreamsGroupMetadata metadata ->
+          new StreamsGroupState(metadata, assignment, topology, all);
+      case StreamsGroupTargetAssignmentMetadata target ->
+          new StreamsGroupState(group, target, topology, all);
+      case StreamsGroupTopology now ->
+          new StreamsGroupState(group, assignment, now.topology(), all);
+      case StreamsGroupMemberMetadata member ->
+          with(member.groupId(), member.memberId(), known -> known.withMetadata(member));
+      case StreamsGroupTargetAssignmentMember target ->
+          with(target.groupId(), target.memberId(), known -> known.towards(target.tasks()));
+      case StreamsGroupCurrentMemberAssignment current ->
+          with(current.groupId(), current.memberId(), known -> known.at(current));
+      case RecordRemoved removed -> without(removed);
+      default -> throw new IllegalStateException("unknown event: " + event);
+    };
   }
 
   private StreamsGroupState without(RecordRemoved removed) {

@@ -91,7 +91,7 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
       reply.send(response);
       return;
     }
-    ScheduledFuture<?> unused =
+    ScheduledFuture<?> _ =
         connection
             .eventLoop()
             .schedule(

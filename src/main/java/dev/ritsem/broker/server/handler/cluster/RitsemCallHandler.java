@@ -129,7 +129,7 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
     return register(
         call,
         (envelope, caller, reply) -> {
-          var unused = authorizedUser(call, envelope, caller);
+          var _ = authorizedUser(call, envelope, caller);
           reply.send(response(call, answer.apply(arguments(call, envelope, reply)), reply));
         });
   }

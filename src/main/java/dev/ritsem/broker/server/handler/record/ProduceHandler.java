@@ -92,7 +92,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
 
     /** Rejects all batches of a request that is given up, which needs no turn. */
     void drop() {
-      var unused = operation.run(clock.nowMs(), compression, PeakMemory.uncharged(), () -> false);
+      var _ = operation.run(clock.nowMs(), compression, PeakMemory.uncharged(), () -> false);
     }
 
     @Nullable CompletionStage<?> next() {

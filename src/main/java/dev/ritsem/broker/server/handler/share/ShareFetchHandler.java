@@ -97,7 +97,7 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
             .setErrorCode(refusal.error().code())
             .setErrorMessage(refusal.getMessage());
     if (refusal.error() == ErrorCode.SHARE_SESSION_LIMIT_REACHED && request.maxWaitMs() > 0) {
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           context
               .connection()
               .eventLoop()

@@ -129,7 +129,7 @@ public final class BenchCommand extends RitsemCommand {
     LogOutput.toConsole(Level.WARN);
     String named = servers;
     if (named != null) {
-      var unused =
+      var _ =
           BootstrapCheck.run(
               new ChosenBootstrapServers(named, ""),
               SecurityProtocol.PLAINTEXT,

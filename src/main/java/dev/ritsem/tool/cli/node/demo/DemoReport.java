@@ -49,7 +49,7 @@ final class DemoReport {
   }
 
   private String sample() {
-    return files.get(0).name() + " to " + files.get(files.size() - 1).name();
+    return files.get(0).name() + " to " + files.getLast().name();
   }
 
   /** After the stream. */

@@ -289,7 +289,7 @@ class DescribeConfigsHandlerTest {
     List<DescribeConfigsResult> results =
         ((DescribeConfigsResponseData) start(request).sent().join()).results();
 
-    assertThat(config(results.get(results.size() - 1), "retention.ms"))
+    assertThat(config(results.getLast(), "retention.ms"))
         .isSameAs(config(results.get(0), "retention.ms"));
   }
 

@@ -69,7 +69,7 @@ class OldGroupVersionsTest {
 
   @Test
   void aMemberJoinsCommitsAndLeavesInTheOldestVersions() throws IOException {
-    var unused = node.createTopic(client, "t");
+    var _ = node.createTopic(client, "t");
     awaitCoordinator();
 
     JoinGroupResponseData joined =

@@ -406,7 +406,7 @@ class FetchOperationTest {
   @Test
   void aFailureInALaterTurnClosesTheConnection() {
     // Makes the client slow.
-    var unused = fetchSlowly(1, 0);
+    var _ = fetchSlowly(1, 0);
     Replaced.Method broken =
         all -> {
           throw new StackOverflowError("on purpose");
@@ -424,7 +424,7 @@ class FetchOperationTest {
   @Test
   void aRequestThatHasEndedIsNotKeptForItsTurn() {
     // Makes the client slow.
-    var unused = fetchSlowly(1, 0);
+    var _ = fetchSlowly(1, 0);
     ClosableConnection connection = new ClosableConnection();
     WeakReference<?> response = new WeakReference<>(fetchSlowly(1, 1, connection));
     loop.runScheduled();

@@ -113,7 +113,7 @@ class ListOffsetsHandlerTest {
             turns::add,
             () -> nanos.addAndGet(TimeUnit.SECONDS.toNanos(1)));
     for (int i = 0; i < 100; i++) {
-      var unused = search(handler, "mallory", 1);
+      var _ = search(handler, "mallory", 1);
     }
     CompletableFuture<ApiMessage> other = search(handler, "ada", 1);
 
@@ -133,7 +133,7 @@ class ListOffsetsHandlerTest {
     CompletableFuture<ApiMessage> response = search(handler, "ada", 24);
     // They keep all threads busy.
     for (int i = 0; i < LogView.TIME_LOOKUPS_MAX; i++) {
-      var unused = search(handler, "mallory", 1);
+      var _ = search(handler, "mallory", 1);
     }
 
     turns.remove().run();

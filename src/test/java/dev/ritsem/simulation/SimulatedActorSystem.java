@@ -14,6 +14,7 @@ import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
+import dev.ritsem.broker.metadata.controller.ControllerThread;
 import dev.ritsem.broker.metadata.quorum.QuorumSetup;
 import dev.ritsem.broker.replication.dispatch.EventLoopsSetup;
 import dev.ritsem.broker.replication.journal.LocalJournalSetup;
@@ -98,7 +99,9 @@ final class SimulatedActorSystem {
     Map<String, Object> changes = new HashMap<>();
     for (Map.Entry<String, ConfigValue> entry : node.entrySet()) {
       String executor = String.valueOf(entry.getValue().unwrapped());
-      if (entry.getKey().endsWith(".executor") && executor.endsWith("-executor")) {
+      boolean isPool =
+          executor.endsWith("-executor") || executor.equals(ControllerThread.class.getName());
+      if (entry.getKey().endsWith(".executor") && isPool) {
         changes.put(entry.getKey(), Pools.class.getName());
         changes.put(
             entry.getKey().replaceFirst("executor$", BLOCKING),

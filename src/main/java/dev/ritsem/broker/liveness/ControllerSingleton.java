@@ -23,6 +23,7 @@ import dev.ritsem.broker.metadata.controller.ControllerDeployment;
 import dev.ritsem.broker.metadata.controller.ControllerEntrance;
 import dev.ritsem.broker.metadata.controller.ControllerMessage;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
+import dev.ritsem.broker.metadata.controller.ControllerThread;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.publishing.ImageFeed;
@@ -137,7 +138,8 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
                 () -> brokers.observers(parts.clock()),
                 commits.apply(new Listener(feed, detector, voters)),
                 entrance),
-            "core");
+            "core",
+            ControllerThread.PROPS);
     this.heartbeats = parts.heartbeats();
     heartbeats.open(detector);
   }

@@ -42,6 +42,8 @@ class ControllerSingletonTest {
   final TestActors actors =
       TestActors.with(
           MetadataSerializer.config()
+              .withFallback(
+                  ConfigFactory.parseString("ritsem.controller-dispatcher.type = Dispatcher"))
               .withFallback(PersistenceTestKitPlugin.config())
               .withFallback(PersistenceTestKitSnapshotPlugin.config())
               .withFallback(

@@ -149,6 +149,7 @@ final class SessionNode {
                 failure-detector { heartbeat-interval = 200 ms, acceptable-heartbeat-pause = 4 s }
               }
             }
+            ritsem.controller-dispatcher.type = Dispatcher
             ritsem.aside {
               type = Dispatcher
               executor = "thread-pool-executor"

@@ -185,7 +185,8 @@ public final class ControllerActor
   }
 
   /**
-   * Creates the controller of a cluster. The caller ensures that there is only one.
+   * Creates the controller of a cluster. The caller ensures that there is only one, and spawns it
+   * on the {@link ControllerThread}.
    *
    * @param entrance through which the caller passes all commands
    */

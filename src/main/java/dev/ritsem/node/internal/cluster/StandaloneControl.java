@@ -27,6 +27,7 @@ import dev.ritsem.broker.metadata.controller.ControllerCore;
 import dev.ritsem.broker.metadata.controller.ControllerDeployment;
 import dev.ritsem.broker.metadata.controller.ControllerProxy;
 import dev.ritsem.broker.metadata.controller.ControllerSettings;
+import dev.ritsem.broker.metadata.controller.ControllerThread;
 import dev.ritsem.broker.metadata.controller.Policies;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.quorum.QuorumNode;
@@ -123,7 +124,8 @@ public final class StandaloneControl implements NodeControl {
                     core,
                     List::of,
                     CommitListener.publishingTo(images)),
-                "controller");
+                "controller",
+                ControllerThread.PROPS);
     this.controller = new ControllerProxy(actor, system, images);
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Props;
 import akka.actor.typed.eventstream.EventStream;
 import akka.persistence.testkit.PersistenceTestKitPlugin;
 import akka.persistence.testkit.PersistenceTestKitSnapshotPlugin;
@@ -76,6 +75,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,6 +97,9 @@ class ControllerActorTest {
 
   private static Config config() {
     return MetadataSerializer.config()
+        .withFallback(
+            ConfigFactory.parseResources("ritsem-akka.conf")
+                .withOnlyPath("ritsem.controller-dispatcher"))
         .withFallback(PersistenceTestKitPlugin.config())
         .withFallback(PersistenceTestKitSnapshotPlugin.config())
         .withFallback(
@@ -693,6 +696,31 @@ class ControllerActorTest {
     waiting.receiveMessage(Duration.ofSeconds(ANSWER_MAX_S));
   }
 
+  @Test
+  void aFullStashOfCommandsThatChangeNothingIsWorkedOff() {
+    TestProbe<ControllerReply<?>> last = actors.kit().createTestProbe();
+    CompletableFuture<ActorRef<ControllerActor.Command>> self = new CompletableFuture<>();
+    // Runs just before the first write, during which the actor stashes all of these.
+    Supplier<Optional<List<MetadataEvent>>> backlog =
+        () -> {
+          for (int i = 1; i < ControllerActor.WAITING_MAX - 1; i++) {
+            self.join().tell(new ControllerActor.NewerImage(0));
+          }
+          self.join()
+              .tell(new ControllerActor.Ask<>(new ReserveProducerIds(), last.getRef().narrow()));
+          return Optional.of(List.of());
+        };
+
+    self.complete(
+        spawnIn(
+            new ControllerDeployment(
+                ClusterFixture.CLUSTER_ID, true, NODE, journalId(), snapshotsId(), backlog),
+            1_000));
+
+    assertThat(last.receiveMessage(Duration.ofSeconds(ANSWER_MAX_S)).error())
+        .isEqualTo(ErrorCode.NONE);
+  }
+
   private BrokerRegistration registerNode(Controller controller) throws Exception {
     BrokerRegistration registered =
         answer(
@@ -748,7 +776,7 @@ class ControllerActorTest {
         ControllerActor.create(
             deployment, settings, core, List::of, CommitListener.publishingTo(to), entrance),
         "controller-" + lives++,
-        Props.empty());
+        ControllerThread.PROPS);
   }
 
   private static ControllerDeployment deployment() {

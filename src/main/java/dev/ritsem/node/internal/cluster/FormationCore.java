@@ -221,11 +221,15 @@ final class FormationCore {
     return new Join(member.id(), member.address());
   }
 
+  /**
+   * Unreachable voters are the Split Brain Resolver's business. If they did not count here, one
+   * slow voter would make the last answer of a voter that has just left look like a larger cluster.
+   */
   private Decision decideInside(long nowMs, MembershipView view) {
-    int own = reachableVoters(view);
-    if (own >= settings.majority()) {
+    if (votersAmong(view.others().stream()) >= settings.majority()) {
       return new Stay();
     }
+    int own = reachableVoters(view);
     return fresh(nowMs)
         // Any other member may just have joined through a node whose gossip has not arrived.
         .filter(this::isVoter)
@@ -351,9 +355,12 @@ final class FormationCore {
   }
 
   private int reachableVoters(MembershipView view) {
+    return votersAmong(view.others().stream().filter(MembershipView.Member::reachable));
+  }
+
+  /** The number of voters among these members and this node. */
+  private int votersAmong(Stream<MembershipView.Member> others) {
     // Spare controllers have the role of a voter, too.
-    long others =
-        view.others().stream().filter(other -> other.reachable() && isVoter(other.id())).count();
-    return (int) others + (settings.voter() ? 1 : 0);
+    return (int) others.filter(other -> isVoter(other.id())).count() + (settings.voter() ? 1 : 0);
   }
 }

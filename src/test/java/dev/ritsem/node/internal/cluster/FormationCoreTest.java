@@ -206,6 +206,20 @@ class FormationCoreTest {
     assertThat(one.decide(10, view, null)).isInstanceOf(FormationCore.Stay.class);
   }
 
+  /** As in a rolling restart of a busy cluster. */
+  @Test
+  void theLastAnswerOfAVoterThatHasLeftIsNoSignOfAnotherCluster() {
+    FormationCore broker = core(4, 3);
+    Member two = new Member(new BrokerId(2), address(2), true);
+    Member slowThree = new Member(new BrokerId(3), address(3), false);
+    MembershipView withoutOne = new MembershipView(true, List.of(two, slowThree));
+    broker.decide(0, withoutOne, null);
+
+    broker.onAnswer(2_000, announcement(1, true, 3), false, 1_900);
+
+    assertThat(broker.decide(5_000, withoutOne, null)).isInstanceOf(FormationCore.Stay.class);
+  }
+
   /**
    * Nodes start at different times over a network that delays, loses and is cut, and then heals.
    */

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A new controller gives each broker a full session, except those without a reachable member.
  * Time in which this process was paused does not count.
  *
- * <p>If the heartbeats of all other nodes stop while their members stay reachable, it is this
- * node's port that is cut off. Then no broker is fenced for its silence: see {@link #isDeaf}. A
- * single silent broker may be at fault itself, so it must also say that the voters respond to it.
+ * <p>If the heartbeats of all other nodes stop while several of their members stay reachable, it is
+ * this node's port that is cut off. Then no broker is fenced for its silence: see {@link #isDeaf}.
+ * A single silent broker may be at fault itself, so it must also say that the voters respond to it.
  */
 final class BrokerFailureDetectorCore {
   /** The number of removed members whose late heartbeats are ignored. */
@@ -380,14 +380,17 @@ final class BrokerFailureDetectorCore {
     for (Map.Entry<BrokerId, Session> entry : sessions.entrySet()) {
       Session session = entry.getValue();
       Long uid = memberOf(entry.getKey(), session);
-      if (BrokersImage.of(image).isActive(entry.getKey()) && !own.equals(uid)) {
-        Member member = members.get(uid);
-        if (member == null
-            || !member.reachable()
-            || now - session.heartbeatAt() <= nanos
-            || hasCrashed(entry.getKey(), session.brokerEpoch(), now)) {
-          return false;
-        }
+      if (!BrokersImage.of(image).isActive(entry.getKey()) || own.equals(uid)) {
+        continue;
+      }
+      if (now - session.heartbeatAt() <= nanos) {
+        return false;
+      }
+      Member member = members.get(uid);
+      // A failed node would be silent anyway, so it says nothing about this node's port.
+      if (member != null
+          && member.reachable()
+          && !hasCrashed(entry.getKey(), session.brokerEpoch(), now)) {
         silent++;
         Long missed = missedAt.get(entry.getKey());
         isHeardElsewhere |= missed != null && now - missed <= sessionNanos;

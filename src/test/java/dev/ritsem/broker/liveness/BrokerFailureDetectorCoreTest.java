@@ -444,8 +444,26 @@ class BrokerFailureDetectorCoreTest {
     assertThat(watch.isDeaf(now)).isFalse();
   }
 
+  /** As when the controller's node stops, and closes its port before its logs. */
   @Test
-  void aControllerIsNotDeafIfASilentNodeIsUnreachable() {
+  void oneFailedNodeDoesNotMakeADeafControllerFenceAllOthers() {
+    image = clusterOf(1, 2, 3, 4, 5);
+    watch.member(104, broker(4), true);
+    watch.member(105, broker(5), true);
+    watch.imageChanged(image, now);
+    watch.replaceableOn(101);
+    run(SESSION, 1, 2, 3, 4, 5);
+    watch.member(104, broker(4), false);
+    watch.memberRemoved(105);
+
+    assertThat(run(SESSION + 4 * HEARTBEAT, 1))
+        .extracting(Fence::broker)
+        .doesNotContain(broker(2), broker(3));
+    assertThat(watch.isDeaf(now)).isTrue();
+  }
+
+  @Test
+  void aControllerIsNotDeafIfOneOfTwoSilentNodesIsUnreachable() {
     watch.replaceableOn(101);
     run(SESSION, 1, 2, 3);
     watch.member(103, broker(3), false);

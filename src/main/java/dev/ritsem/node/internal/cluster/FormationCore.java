@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -33,6 +34,9 @@ final class FormationCore {
 
   /** The last announcement of each other node. */
   private final Map<BrokerId, ReceivedAnnouncement> announcements = new HashMap<>();
+
+  /** When each voter was last seen as a member of this node's cluster. */
+  private final Map<VoterAddress, Long> lastSeenMs = new HashMap<>();
 
   /** This voter's vote, possibly for itself; null or expired if there is none. */
   private @Nullable Vote vote;
@@ -188,6 +192,9 @@ final class FormationCore {
       if (memberSinceMs == null) {
         memberSinceMs = nowMs;
       }
+      settings.voters().stream()
+          .filter(voter -> view.contains(voter.id(), voter.address()))
+          .forEach(voter -> lastSeenMs.put(voter, nowMs));
       // A node that has just joined sees itself in the cluster before it sees the others.
       return nowMs - memberSinceMs < timings.joinMs() ? new Stay() : decideInside(nowMs, view);
     }
@@ -221,11 +228,8 @@ final class FormationCore {
     return new Join(member.id(), member.address());
   }
 
-  /**
-   * Unreachable voters are the Split Brain Resolver's business. If they did not count here, one
-   * slow voter would make the last answer of a voter that has just left look like a larger cluster.
-   */
   private Decision decideInside(long nowMs, MembershipView view) {
+    // Whether unreachable voters are lost is for the Split Brain Resolver to decide.
     if (votersAmong(view.others().stream()) >= settings.majority()) {
       return new Stay();
     }
@@ -233,13 +237,23 @@ final class FormationCore {
     return fresh(nowMs)
         // Any other member may just have joined through a node whose gossip has not arrived.
         .filter(this::isVoter)
-        .filter(other -> other.member() && !view.contains(other.id(), other.address()))
+        .filter(other -> other.member() && !mayDescribeThisCluster(other))
         .filter(other ->
             other.voters() > own
                 || (other.voters() == own && other.id().compareTo(settings.self()) < 0))
         .max(Comparator.comparingInt(NodeAnnouncement::voters))
         .<Decision>map(other -> new Restart(other, own))
         .orElse(new Stay());
+  }
+
+  /**
+   * A voter's last announcements outlive its membership, and one that was downed keeps answering
+   * until it finds out. A voter in another cluster still answers after that.
+   */
+  private boolean mayDescribeThisCluster(NodeAnnouncement voter) {
+    Long seenMs = lastSeenMs.get(new VoterAddress(voter.id(), voter.address()));
+    long receivedMs = Objects.requireNonNull(announcements.get(voter.id())).atMs();
+    return seenMs != null && receivedMs - seenMs < timings.freshMs();
   }
 
   private boolean elected(long nowMs) {

@@ -220,8 +220,26 @@ class FormationCoreTest {
     assertThat(broker.decide(5_000, withoutOne, null)).isInstanceOf(FormationCore.Stay.class);
   }
 
+  /** A slow voter is downed at once while another one leaves. */
+  @Test
+  void aDownedVoterIsInAnotherClusterOnlyIfItKeepsAnswering() {
+    FormationCore broker = core(4, 3);
+    Member leavingOne = new Member(new BrokerId(1), address(1), true);
+    Member two = new Member(new BrokerId(2), address(2), true);
+    Member slowThree = new Member(new BrokerId(3), address(3), false);
+    MembershipView onlyTwo = new MembershipView(true, List.of(two));
+    broker.decide(0, new MembershipView(true, List.of(leavingOne, two, slowThree)), null);
+
+    broker.onAnswer(2_000, announcement(3, true, 3), false, 1_900);
+    assertThat(broker.decide(3_000, onlyTwo, null)).isInstanceOf(FormationCore.Stay.class);
+
+    broker.onAnswer(9_000, announcement(3, true, 2), false, 9_000);
+    assertThat(broker.decide(9_010, onlyTwo, null)).isInstanceOf(FormationCore.Restart.class);
+  }
+
   /**
    * Nodes start at different times over a network that delays, loses and is cut, and then heals.
+   * Meanwhile, voters are restarted one at a time.
    */
   @Test
   @Tag("pre-merge")
@@ -286,7 +304,7 @@ class FormationCoreTest {
     private final class Node {
       private final int id;
       private final KafkaMetadataEnd kafka;
-      private final long startMs;
+      private long startMs;
       private int life;
       private FormationCore core;
       private int cluster;
@@ -383,8 +401,17 @@ class FormationCoreTest {
                 }
               });
         } else if (decision instanceof FormationCore.Restart) {
+          assertThat(clusters > 1 || votersIn(cluster) <= voters / 2)
+              .as("node %d may leave the only cluster at %d ms", id, nowMs)
+              .isTrue();
           core = newCore();
         }
+      }
+
+      /** Leaves in order, so that the others never find it unreachable, and returns later. */
+      void restart() {
+        core = newCore();
+        startMs = nowMs + random.nextInt(4_000);
       }
 
       /** So it has everything that Kafka's controllers had committed. */
@@ -455,7 +482,16 @@ class FormationCoreTest {
         if (!cut.add(link)) {
           cut.remove(link);
         }
+      } else if (random.nextInt(200) == 0) {
+        Node voter = nodes.get(random.nextInt(voters));
+        if (voters > 1 && voter.cluster != 0 && votersIn(voter.cluster) == voters) {
+          voter.restart();
+        }
       }
+    }
+
+    private long votersIn(int cluster) {
+      return nodes.subList(0, voters).stream().filter(voter -> voter.cluster == cluster).count();
     }
 
     private void send(int from, int to, Runnable arrival) {

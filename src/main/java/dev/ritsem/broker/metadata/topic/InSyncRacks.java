@@ -60,9 +60,14 @@ public record InSyncRacks(BrokersImage brokers, int minimum, boolean isOverride)
     return spanFewer(kept, minimum) && !racksOf(kept).containsAll(racksOf(deleted));
   }
 
-  /** Whether these members of a reassignment's target span as many racks as it needs, or has. */
-  boolean sufficeFor(List<BrokerId> members, List<BrokerId> target) {
-    return !areNeeded(target, members);
+  /**
+   * Whether a reassignment may keep only these in-sync members of its target. They must span as
+   * many racks as the target needs or has. The racks or the minimum may have changed since {@link
+   * #checkMove}, so they must also pass for its origin.
+   */
+  boolean sufficeFor(List<BrokerId> members, List<BrokerId> origin, List<BrokerId> target) {
+    return !areNeeded(target, members)
+        && !(areTooFew(members, target) && racksOf(members).size() < racksOf(origin).size());
   }
 
   /**

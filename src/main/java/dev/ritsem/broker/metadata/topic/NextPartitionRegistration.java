@@ -464,12 +464,13 @@ final class NextPartitionRegistration {
     if (adding.isEmpty() && removing.isEmpty()) {
       return;
     }
+    List<BrokerId> origin = only(replicas, replica -> !adding.contains(replica));
     List<BrokerId> target = only(replicas, replica -> !removing.contains(replica));
     List<BrokerId> staying = only(isr, replica -> !removing.contains(replica));
     if (isr.containsAll(PartitionRegistration.awaitedInIsr(replicas, adding, removing))
         && (removing.isEmpty()
             ? !isDisputed()
-            : areProvenEqual() && racks.sufficeFor(staying, target))
+            : areProvenEqual() && racks.sufficeFor(staying, origin, target))
         && staying.stream().anyMatch(id -> mayLead(id) && isIntact(id))
         && reports.stream()
             .noneMatch(report -> removing.contains(report.broker()) && report.keepsLastCopy())) {

@@ -229,6 +229,33 @@ class InSyncRacksTest {
   }
 
   @Test
+  void unregisteringADeadTargetDoesNotReleaseTheOnlyCopyInASecondRack() {
+    create(0, 2, 4);
+    cluster.fence(2);
+    reassign(List.of(0, 2, 1));
+    cluster.joins("a", 1);
+    cluster.commit(cluster.core.decide(cluster.image, new UnregisterBroker(new BrokerId(2))));
+    assertThat(cluster.compareIsr("a").replicas()).contains(new BrokerId(4));
+
+    assertThat(reassign(List.of(0, 4, 1)).error()).isEqualTo(ErrorCode.NONE);
+
+    assertThat(cluster.compareIsr("a").replicas()).map(BrokerId::value).containsExactly(0, 4, 1);
+  }
+
+  @Test
+  void aMoveThatBeganBeforeTheDefaultKeepsTheSecondRack() {
+    cluster.assigned("a", 0, 2);
+    reassign(List.of(0, 1));
+    cluster.brokerValues.put(MIN_RACKS, "2");
+    cluster.joins("a", 1);
+    assertThat(cluster.compareIsr("a").replicas()).contains(new BrokerId(2));
+
+    assertThat(reassign(null).error()).isEqualTo(ErrorCode.NONE);
+
+    assertThat(partition().replicas()).map(BrokerId::value).containsExactlyInAnyOrder(0, 2);
+  }
+
+  @Test
   void aCancellationKeepsTheOnlyCopyInASecondRack() {
     create(0, 1, 2);
     reassign(List.of(0, 1, 3));

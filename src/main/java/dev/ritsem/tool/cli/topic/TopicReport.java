@@ -19,6 +19,7 @@ import org.apache.kafka.common.config.TopicConfig;
  * A topic as {@code topics --describe} shows it.
  *
  * @param minInSyncReplicas that a partition needs for acks=all
+ * @param minInSyncRacks that these replicas must span
  * @param overrides what the topic sets for itself
  * @param starts the offset of the first record of partitions, perhaps also of others; empty if not
  *     requested
@@ -27,23 +28,38 @@ import org.apache.kafka.common.config.TopicConfig;
 public record TopicReport(
     TopicDescription topic,
     int minInSyncReplicas,
+    int minInSyncRacks,
     List<ConfigEntry> overrides,
     Map<TopicPartition, Long> starts,
     Map<TopicPartition, Long> ends) {
+  /** Apache Kafka's topics lack this config. */
+  private static final String MIN_RACKS = "ritsem.min.insync.racks";
+
   static TopicReport of(
       TopicDescription topic,
       Config config,
       Map<TopicPartition, Long> starts,
       Map<TopicPartition, Long> ends) {
+    ConfigEntry minRacks = config.get(MIN_RACKS);
     return new TopicReport(
         topic,
         Integer.parseInt(config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG).value()),
+        minRacks == null ? 1 : Integer.parseInt(minRacks.value()),
         config.entries().stream()
             .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
             .sorted((left, right) -> left.name().compareTo(right.name()))
             .toList(),
         starts,
         ends);
+  }
+
+  /** Whether too few replicas or racks are in sync for writes with acks=all. */
+  boolean isUnderMinIsr(TopicPartitionInfo partition) {
+    int racksNeeded = Math.min(minInSyncRacks, partition.replicas().size());
+    long racks = partition.isr().stream().filter(Node::hasRack).map(Node::rack).distinct().count();
+    return leader(partition).isEmpty()
+        || partition.isr().size() < minInSyncReplicas
+        || (racksNeeded > 1 && racks < racksNeeded);
   }
 
   /** The topic's line in Kafka's own tool; scripts take these apart at tabs and colons. */

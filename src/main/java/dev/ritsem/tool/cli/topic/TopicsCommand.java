@@ -135,7 +135,8 @@ public final class TopicsCommand extends RitsemCommand {
   @Option(
       names = "--under-min-isr-partitions",
       description =
-          "With --describe: only partitions with fewer in-sync replicas than min.insync.replicas.")
+          "With --describe: only partitions with fewer in-sync replicas than min.insync.replicas,"
+              + " or in fewer racks than ritsem.min.insync.racks.")
   private boolean underMinIsr;
 
   @Option(
@@ -380,7 +381,7 @@ public final class TopicsCommand extends RitsemCommand {
     return !withOverrides
         && (!underReplicated || inSync < partition.replicas().size())
         && (!unavailable || !hasLeader)
-        && (!underMinIsr || !hasLeader || inSync < report.minInSyncReplicas())
+        && (!underMinIsr || report.isUnderMinIsr(partition))
         && (!atMinIsr || inSync == report.minInSyncReplicas());
   }
 

@@ -44,6 +44,7 @@ public final class Setting<T> {
   private final String withoutEffect;
   private final boolean perListener;
   private final boolean dynamic;
+  private final boolean clusterWide;
 
   private Setting(Builder<T> builder) {
     this.name = builder.name;
@@ -56,6 +57,7 @@ public final class Setting<T> {
     this.withoutEffect = builder.withoutEffect;
     this.perListener = builder.perListener;
     this.dynamic = builder.dynamic;
+    this.clusterWide = builder.clusterWide;
   }
 
   private Setting(Setting<T> general, String name) {
@@ -69,6 +71,7 @@ public final class Setting<T> {
     this.withoutEffect = general.withoutEffect;
     this.perListener = true;
     this.dynamic = false;
+    this.clusterWide = false;
   }
 
   public static Builder<Integer> ofInt(String name) {
@@ -170,6 +173,11 @@ public final class Setting<T> {
   /** Whether a running node takes another value from the cluster's metadata (KIP-226). */
   public boolean isDynamic() {
     return dynamic;
+  }
+
+  /** Whether only the metadata's value for all brokers may differ from the default. */
+  public boolean isClusterWide() {
+    return clusterWide;
   }
 
   /** Starts a setting of the same type. */
@@ -284,6 +292,7 @@ public final class Setting<T> {
     private String withoutEffect = "";
     private boolean perListener;
     private boolean dynamic;
+    private boolean clusterWide;
 
     private Builder(String name, Type type, Function<String, T> reader) {
       this.name = name;
@@ -329,6 +338,14 @@ public final class Setting<T> {
     public Builder<T> dynamic() {
       this.dynamic = true;
       return this;
+    }
+
+    /**
+     * Declares a dynamic setting on which all nodes must agree, so that no node may set its own.
+     */
+    public Builder<T> clusterWide() {
+      this.clusterWide = true;
+      return dynamic();
     }
 
     /** Allows only values that are not below this one; for numbers. */

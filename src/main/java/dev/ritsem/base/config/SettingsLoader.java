@@ -171,7 +171,7 @@ public final class SettingsLoader {
         findings.ignored(key, setting.get().withoutEffect());
       }
       try {
-        setting.get().read(value.text(), value.source());
+        check(setting.get(), value);
       } catch (SettingsException e) {
         findings.problems.add(e.getMessage());
       }
@@ -183,6 +183,16 @@ public final class SettingsLoader {
     given.forEach((key, value) -> others.put(key, value.text()));
     return new Loaded(
         Settings.of(settings, known).with(others), akka, findings.notes(), findings.warnings);
+  }
+
+  private static void check(Setting<?> setting, Settings.Given value) {
+    Object read = setting.read(value.text(), value.source());
+    if (setting.isClusterWide() && !read.equals(setting.defaultValue())) {
+      throw new SettingsException(
+          ("%1$s = '%2$s' (%3$s) cannot be set for one node, because all nodes must agree on it."
+                  + " Remove it, and run: ritsem configs --alter --broker-defaults --add-config %1$s=%2$s")
+              .formatted(setting.name(), value.text(), value.source()));
+    }
   }
 
   private void resolveReferences() {

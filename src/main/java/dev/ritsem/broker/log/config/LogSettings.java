@@ -398,14 +398,15 @@ public final class LogSettings {
 
   public static final Setting<Integer> MIN_INSYNC_RACKS =
       Setting.ofInt("ritsem.min.insync.racks", 1)
-          .dynamic()
+          .clusterWide()
           .atLeast(1)
           .unit("racks")
           .documentation(
               "Minimum number of racks that the in-sync replicas must span for a write with acks=all,"
                   + " limited to the number of replicas. With 2, acknowledged records survive the loss"
-                  + " of a rack. Brokers without broker.rack do not count. The controller applies its"
-                  + " own default, so use the same value on all nodes.")
+                  + " of a rack. Brokers without broker.rack do not count. Set it for a topic, or"
+                  + " for the cluster with ritsem configs --broker-defaults. A node cannot have its own"
+                  + " value.")
           .addTo(DECLARED);
 
   static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =

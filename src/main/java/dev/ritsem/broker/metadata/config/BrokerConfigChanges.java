@@ -105,6 +105,8 @@ final class BrokerConfigChanges {
     }
     if (alteration.broker() == null) {
       checkForAllBrokers(operations);
+    } else {
+      checkForOneBroker(operations);
     }
     Map<String, String> after =
         new TreeMap<>(
@@ -139,6 +141,20 @@ final class BrokerConfigChanges {
       throw WireException.invalidRequest(
           "Cannot update these configs at default cluster level, broker id must be specified: [%s]"
               .formatted(name));
+    }
+  }
+
+  private void checkForOneBroker(List<ConfigOperation> operations) {
+    List<String> clusterWide =
+        operations.stream()
+            .filter(one -> one.type() != OperationType.DELETE)
+            .map(ConfigOperation::key)
+            .filter(key -> Objects.requireNonNull(settings.find(key)).isClusterWide())
+            .toList();
+    if (!clusterWide.isEmpty()) {
+      throw WireException.invalidRequest(
+          "Cannot update these configs for one broker, only at default cluster level: "
+              + clusterWide);
     }
   }
 

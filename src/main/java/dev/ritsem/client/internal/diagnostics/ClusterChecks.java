@@ -29,7 +29,6 @@ public final class ClusterChecks {
       List.of(
           "default.replication.factor",
           "min.insync.replicas",
-          "ritsem.min.insync.racks",
           "num.partitions",
           "unclean.leader.election.enable",
           "auto.create.topics.enable",

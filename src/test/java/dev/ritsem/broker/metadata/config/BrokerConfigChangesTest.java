@@ -11,8 +11,10 @@ import dev.ritsem.broker.metadata.config.ConfigRequest.AlterBrokerConfigs;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.controller.PolicyVerdicts;
 import dev.ritsem.broker.server.delivery.DeadLetterTopics;
+import dev.ritsem.node.internal.NodeSettings;
 import dev.ritsem.testing.RetainedHeap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,19 @@ class BrokerConfigChangesTest {
 
     assertThat(BrokerConfigsImage.of(cluster.image).value(new BrokerId(0), "log.cleanup.policy"))
         .isEqualTo("delete,compact");
+  }
+
+  /** The controller applies the rule, and may move to a node with another value. */
+  @Test
+  void theMinimumOfRacksIsTheSameOnAllNodes() {
+    String name = LogSettings.MIN_INSYNC_RACKS.name();
+    ConfigOperation two = ConfigOperation.set(name, "2");
+
+    assertThat(alter(0, 1, two)).containsExactly(ErrorCode.INVALID_REQUEST);
+    assertThat(changes.after(cluster.image, new BrokerConfigAlteration(null, List.of(two), false)))
+        .containsEntry(name, "2");
+    assertThatThrownBy(() -> NodeSettings.of(Map.of(name, "2")))
+        .hasMessageContaining("--broker-defaults --add-config ritsem.min.insync.racks=2");
   }
 
   private List<ErrorCode> alter(int from, int to, ConfigOperation operation) {

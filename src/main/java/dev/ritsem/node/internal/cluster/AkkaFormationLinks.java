@@ -70,6 +70,7 @@ final class AkkaFormationLinks implements FormationLinks {
                 new NodeAddress(
                     AkkaHosts.plain(member.address().host().get()),
                     (Integer) member.address().port().get()),
+                Long.toString(member.uniqueAddress().longUid()),
                 reachable));
   }
 

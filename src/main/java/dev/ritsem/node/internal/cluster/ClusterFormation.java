@@ -118,7 +118,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
    *
    * @param voters the current ones
    * @param kafka how new the metadata are that this node would begin a cluster with
-   * @param incarnation random id of this start of the node
+   * @param incarnation the uid of this node's member, which is new at each start
    * @param clusterId the cluster id of the node's data, if it is known yet
    * @param founded called before this node forms a new cluster
    * @param listenMs how long the node waits for the greeting of a running cluster before it forms

@@ -211,6 +211,8 @@ public final class ClusteredControl implements NodeControl {
             () -> VotersImage.idsIn(parts.images().current(), voters),
             () -> parts.images().current().version(),
             () -> hasStarted || parts.directories().clusterId().isPresent());
+    ClusterMembers members = new AkkaClusterMembers(system);
+    this.memberUid = members.selfUid();
     CompletionStage<Done> formed =
         ClusterFormation.start(
             system,
@@ -218,7 +220,7 @@ public final class ClusteredControl implements NodeControl {
                 cluster,
                 () -> ClusterSettings.votersIn(parts.images().current(), cluster.voters()),
                 parts.firstMetadata().end(),
-                incarnation.toString(),
+                Long.toString(memberUid),
                 this::clusterId,
                 parts.clock(),
                 () -> founder = true,
@@ -234,8 +236,6 @@ public final class ClusteredControl implements NodeControl {
     DowningByMajority.countVoters(
         system, () -> Set.copyOf(VotersImage.idsIn(parts.images().current(), voters)));
     LastToLeave.watchWhenLeaving(system);
-    ClusterMembers members = new AkkaClusterMembers(system);
-    this.memberUid = members.selfUid();
     Consumer<List<Voter>> journal = _ -> {};
     CompletionStage<Done> usable = CompletableFuture.completedFuture(Done.getInstance());
     if (cluster.controls()) {

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -35,8 +34,11 @@ final class FormationCore {
   /** The last announcement of each other node. */
   private final Map<BrokerId, ReceivedAnnouncement> announcements = new HashMap<>();
 
-  /** When each voter was last seen as a member of this node's cluster. */
-  private final Map<VoterAddress, Long> lastSeenMs = new HashMap<>();
+  /**
+   * The incarnation in which each voter was last a member of this node's cluster. It cannot join
+   * another one, but its announcements outlive its membership.
+   */
+  private final Map<BrokerId, String> fellowVoters = new HashMap<>();
 
   /** This voter's vote, possibly for itself; null or expired if there is none. */
   private @Nullable Vote vote;
@@ -192,9 +194,9 @@ final class FormationCore {
       if (memberSinceMs == null) {
         memberSinceMs = nowMs;
       }
-      settings.voters().stream()
-          .filter(voter -> view.contains(voter.id(), voter.address()))
-          .forEach(voter -> lastSeenMs.put(voter, nowMs));
+      view.others().stream()
+          .filter(other -> isVoter(other.id()))
+          .forEach(voter -> fellowVoters.put(voter.id(), voter.incarnation()));
       // A node that has just joined sees itself in the cluster before it sees the others.
       return nowMs - memberSinceMs < timings.joinMs() ? new Stay() : decideInside(nowMs, view);
     }
@@ -237,23 +239,14 @@ final class FormationCore {
     return fresh(nowMs)
         // Any other member may just have joined through a node whose gossip has not arrived.
         .filter(this::isVoter)
-        .filter(other -> other.member() && !mayDescribeThisCluster(other))
+        .filter(other -> other.member() && !view.contains(other.id(), other.address()))
+        .filter(other -> !other.incarnation().equals(fellowVoters.get(other.id())))
         .filter(other ->
             other.voters() > own
                 || (other.voters() == own && other.id().compareTo(settings.self()) < 0))
         .max(Comparator.comparingInt(NodeAnnouncement::voters))
         .<Decision>map(other -> new Restart(other, own))
         .orElse(new Stay());
-  }
-
-  /**
-   * A voter's last announcements outlive its membership, and one that was downed keeps answering
-   * until it finds out. A voter in another cluster still answers after that.
-   */
-  private boolean mayDescribeThisCluster(NodeAnnouncement voter) {
-    Long seenMs = lastSeenMs.get(new VoterAddress(voter.id(), voter.address()));
-    long receivedMs = Objects.requireNonNull(announcements.get(voter.id())).atMs();
-    return seenMs != null && receivedMs - seenMs < timings.freshMs();
   }
 
   private boolean elected(long nowMs) {

@@ -19,16 +19,20 @@ record MembershipView(boolean member, List<Member> others) {
   /**
    * Another member.
    *
+   * @param incarnation as in its {@link NodeAnnouncement}
    * @param reachable whether the failure detectors consider it reachable
    */
-  record Member(BrokerId id, NodeAddress address, boolean reachable) {}
+  record Member(BrokerId id, NodeAddress address, String incarnation, boolean reachable) {
+    private boolean is(BrokerId node, NodeAddress at) {
+      return id.equals(node) && address.equals(at);
+    }
+  }
 
   boolean contains(BrokerId id, NodeAddress address) {
-    return others.stream()
-        .anyMatch(other -> other.id().equals(id) && other.address().equals(address));
+    return others.stream().anyMatch(other -> other.is(id, address));
   }
 
   boolean reaches(BrokerId id, NodeAddress address) {
-    return others.contains(new Member(id, address, /* reachable= */ true));
+    return others.stream().anyMatch(other -> other.reachable() && other.is(id, address));
   }
 }

@@ -107,7 +107,7 @@ class FormationCoreTest {
   void aSecondNodeWithAUsedIdIsRefusedByName() {
     FormationCore one = core(1, 3);
     MembershipView view =
-        new MembershipView(true, List.of(new Member(new BrokerId(7), address(7), true)));
+        new MembershipView(true, List.of(member(7, true)));
     NodeAnnouncement second =
         new NodeAnnouncement(new BrokerId(7), "y", address(8), null, false, 0, 0, 0);
     assertThat(one.onGreeting(0, view, "ours", second, false).refusal())
@@ -120,7 +120,7 @@ class FormationCoreTest {
   void aLostIdMayReturnWithAnotherAddress() {
     FormationCore one = core(1, 3);
     MembershipView view =
-        new MembershipView(true, List.of(new Member(new BrokerId(7), address(7), false)));
+        new MembershipView(true, List.of(member(7, false)));
     NodeAnnouncement heir =
         new NodeAnnouncement(new BrokerId(7), "y", address(8), null, false, 0, 0, 0);
     assertThat(one.onGreeting(0, view, "ours", heir, false).refusal()).isNull();
@@ -190,7 +190,7 @@ class FormationCoreTest {
   void aSpareControllerMakesNoMajority() {
     FormationCore one = core(1, 3);
     MembershipView withSpare =
-        new MembershipView(true, List.of(new Member(new BrokerId(4), address(4), true)));
+        new MembershipView(true, List.of(member(4, true)));
     one.decide(0, withSpare, null);
     one.onAnswer(2_000, announcement(2, true, 2), false, 2_000);
 
@@ -201,7 +201,7 @@ class FormationCoreTest {
   void aMajorityStaysInItsCluster() {
     FormationCore one = core(1, 3);
     MembershipView view =
-        new MembershipView(true, List.of(new Member(new BrokerId(2), address(2), true)));
+        new MembershipView(true, List.of(member(2, true)));
     one.onAnswer(0, announcement(3, true, 1), false, 0);
     assertThat(one.decide(10, view, null)).isInstanceOf(FormationCore.Stay.class);
   }
@@ -210,8 +210,8 @@ class FormationCoreTest {
   @Test
   void theLastAnswerOfAVoterThatHasLeftIsNoSignOfAnotherCluster() {
     FormationCore broker = core(4, 3);
-    Member two = new Member(new BrokerId(2), address(2), true);
-    Member slowThree = new Member(new BrokerId(3), address(3), false);
+    Member two = member(2, true);
+    Member slowThree = member(3, false);
     MembershipView withoutOne = new MembershipView(true, List.of(two, slowThree));
     broker.decide(0, withoutOne, null);
 
@@ -222,19 +222,21 @@ class FormationCoreTest {
 
   /** A slow voter is downed at once while another one leaves. */
   @Test
-  void aDownedVoterIsInAnotherClusterOnlyIfItKeepsAnswering() {
+  void aDownedVoterIsInAnotherClusterOnlyAfterItsRestart() {
     FormationCore broker = core(4, 3);
-    Member leavingOne = new Member(new BrokerId(1), address(1), true);
-    Member two = new Member(new BrokerId(2), address(2), true);
-    Member slowThree = new Member(new BrokerId(3), address(3), false);
+    Member leavingOne = member(1, true);
+    Member two = member(2, true);
+    Member slowThree = member(3, false);
     MembershipView onlyTwo = new MembershipView(true, List.of(two));
     broker.decide(0, new MembershipView(true, List.of(leavingOne, two, slowThree)), null);
 
     broker.onAnswer(2_000, announcement(3, true, 3), false, 1_900);
     assertThat(broker.decide(3_000, onlyTwo, null)).isInstanceOf(FormationCore.Stay.class);
 
-    broker.onAnswer(9_000, announcement(3, true, 2), false, 9_000);
-    assertThat(broker.decide(9_010, onlyTwo, null)).isInstanceOf(FormationCore.Restart.class);
+    NodeAnnouncement restarted =
+        new NodeAnnouncement(new BrokerId(3), "second", address(3), null, true, 2, 0, 0);
+    broker.onAnswer(3_500, restarted, false, 3_400);
+    assertThat(broker.decide(3_510, onlyTwo, null)).isInstanceOf(FormationCore.Restart.class);
   }
 
   /**
@@ -271,6 +273,10 @@ class FormationCoreTest {
 
   private static NodeAddress address(int id) {
     return new NodeAddress("127.0.0.1", 25_520 + id);
+  }
+
+  private static Member member(int id, boolean reachable) {
+    return new Member(new BrokerId(id), address(id), "first", reachable);
   }
 
   private static NodeAnnouncement announcement(int id, boolean member, int voters) {
@@ -338,7 +344,7 @@ class FormationCoreTest {
             nodes.stream()
                 .filter(other -> other != this && other.cluster == cluster)
                 .map(other ->
-                    new Member(new BrokerId(other.id), address(other.id), linked(id, other.id)))
+                    new Member(new BrokerId(other.id), address(other.id), "life-" + other.life, linked(id, other.id)))
                 .toList());
       }
 

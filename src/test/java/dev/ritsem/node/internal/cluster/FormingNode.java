@@ -202,6 +202,7 @@ final class FormingNode {
 
   /** One process. */
   private final class Run implements FormationLinks {
+    private final String incarnation = "start-" + starts;
     private final long startedMs = world.nowMs();
     private final long connectedMs = startedMs + world.random().nextInt(HANDSHAKE_MS_MAX);
     private final long downingMs = SILENCE_MS + 1_000 + world.random().nextInt(DOWNING_MS_MAX);
@@ -229,7 +230,7 @@ final class FormingNode {
                       own,
                       () -> voters,
                       KafkaMetadataEnd.NONE,
-                      "start-" + starts,
+                      incarnation,
                       () -> Optional.ofNullable(clusterId),
                       clock,
                       () -> {},
@@ -365,7 +366,10 @@ final class FormingNode {
       return heardMs.keySet().stream()
           .map(other ->
               new MembershipView.Member(
-                  other.node().id, other.node().address(), !unreachable.contains(other)))
+                  other.node().id,
+                  other.node().address(),
+                  other.incarnation,
+                  !unreachable.contains(other)))
           .toList();
     }
 

@@ -212,14 +212,18 @@ final class FormationCore {
       return join(nowMs, member.get());
     }
     joinedMs = null;
-    if (elected(nowMs)) {
+    Set<BrokerId> availableVoters = availableVoters(nowMs, announcement(view, clusterId));
+    List<VoterAddress> missing =
+        settings.voters().stream().filter(voter -> !availableVoters.contains(voter.id())).toList();
+    // A missing voter may still run the cluster that these data belong to.
+    boolean awaitsSurvivor =
+        clusterId != null && !missing.isEmpty() && nowMs - beganMs < timings.survivorMs();
+    if (elected(nowMs) && !awaitsSurvivor) {
       formedMs = nowMs;
       votes.clear();
       return new Found();
     }
-    Set<BrokerId> availableVoters = availableVoters(nowMs, announcement(view, clusterId));
-    return new Wait(
-        settings.voters().stream().filter(voter -> !availableVoters.contains(voter.id())).toList());
+    return new Wait(missing);
   }
 
   private Decision join(long nowMs, NodeAnnouncement member) {

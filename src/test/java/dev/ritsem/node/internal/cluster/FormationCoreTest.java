@@ -74,6 +74,31 @@ class FormationCoreTest {
   }
 
   @Test
+  void returningVotersGiveASurvivorTimeToReachThem() {
+    FormationCore one = core(1, 3);
+    one.decide(0, MembershipView.OUTSIDE, "ours");
+    one.onAnswer(10, announcement(2, false, 0), false, 0);
+    one.requestsVotes(20, MembershipView.OUTSIDE, "ours");
+    one.onAnswer(40, announcement(2, false, 0), true, 20);
+
+    assertThat(one.decide(2_000, MembershipView.OUTSIDE, "ours"))
+        .isInstanceOf(FormationCore.Wait.class);
+    assertThat(one.decide(TIMINGS.survivorMs(), MembershipView.OUTSIDE, "ours"))
+        .isInstanceOf(FormationCore.Found.class);
+  }
+
+  @Test
+  void returningVotersFoundAtOnceIfNoneIsMissing() {
+    FormationCore one = core(1, 3);
+    one.onAnswer(10, announcement(3, false, 0), false, 0);
+    one.requestsVotes(20, MembershipView.OUTSIDE, "ours");
+    one.onAnswer(40, announcement(2, false, 0), true, 20);
+
+    assertThat(one.decide(50, MembershipView.OUTSIDE, "ours"))
+        .isInstanceOf(FormationCore.Found.class);
+  }
+
+  @Test
   void aLateVoteDoesNotCount() {
     FormationCore one = core(1, 3);
     one.onAnswer(10, announcement(3, false, 0), false, 0);
@@ -106,8 +131,7 @@ class FormationCoreTest {
   @Test
   void aSecondNodeWithAUsedIdIsRefusedByName() {
     FormationCore one = core(1, 3);
-    MembershipView view =
-        new MembershipView(true, List.of(member(7, true)));
+    MembershipView view = new MembershipView(true, List.of(member(7, true)));
     NodeAnnouncement second =
         new NodeAnnouncement(new BrokerId(7), "y", address(8), null, false, 0, 0, 0);
     assertThat(one.onGreeting(0, view, "ours", second, false).refusal())
@@ -119,8 +143,7 @@ class FormationCoreTest {
   @Test
   void aLostIdMayReturnWithAnotherAddress() {
     FormationCore one = core(1, 3);
-    MembershipView view =
-        new MembershipView(true, List.of(member(7, false)));
+    MembershipView view = new MembershipView(true, List.of(member(7, false)));
     NodeAnnouncement heir =
         new NodeAnnouncement(new BrokerId(7), "y", address(8), null, false, 0, 0, 0);
     assertThat(one.onGreeting(0, view, "ours", heir, false).refusal()).isNull();
@@ -189,8 +212,7 @@ class FormationCoreTest {
   @Test
   void aSpareControllerMakesNoMajority() {
     FormationCore one = core(1, 3);
-    MembershipView withSpare =
-        new MembershipView(true, List.of(member(4, true)));
+    MembershipView withSpare = new MembershipView(true, List.of(member(4, true)));
     one.decide(0, withSpare, null);
     one.onAnswer(2_000, announcement(2, true, 2), false, 2_000);
 
@@ -200,8 +222,7 @@ class FormationCoreTest {
   @Test
   void aMajorityStaysInItsCluster() {
     FormationCore one = core(1, 3);
-    MembershipView view =
-        new MembershipView(true, List.of(member(2, true)));
+    MembershipView view = new MembershipView(true, List.of(member(2, true)));
     one.onAnswer(0, announcement(3, true, 1), false, 0);
     assertThat(one.decide(10, view, null)).isInstanceOf(FormationCore.Stay.class);
   }
@@ -344,7 +365,11 @@ class FormationCoreTest {
             nodes.stream()
                 .filter(other -> other != this && other.cluster == cluster)
                 .map(other ->
-                    new Member(new BrokerId(other.id), address(other.id), "life-" + other.life, linked(id, other.id)))
+                    new Member(
+                        new BrokerId(other.id),
+                        address(other.id),
+                        "life-" + other.life,
+                        linked(id, other.id)))
                 .toList());
       }
 

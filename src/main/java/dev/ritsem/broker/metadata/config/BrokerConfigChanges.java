@@ -153,8 +153,8 @@ final class BrokerConfigChanges {
             .toList();
     if (!clusterWide.isEmpty()) {
       throw WireException.invalidRequest(
-          "Cannot update these configs for one broker, only at default cluster level: "
-              + clusterWide);
+          "Cannot update these configs for one broker: %s. Set them at default cluster level (--broker-defaults)."
+              .formatted(clusterWide));
     }
   }
 

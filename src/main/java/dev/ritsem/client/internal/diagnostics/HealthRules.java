@@ -225,7 +225,7 @@ public final class HealthRules {
         Status.FAILING,
         "too-few-racks",
         "with replicas in fewer racks than ritsem.min.insync.racks: writes with acks=all fail",
-        "Set broker.rack on every broker and spread the replicas with 'ritsem balance', or lower ritsem.min.insync.racks",
+        "Set broker.rack on every broker and spread the replicas with 'ritsem balance --now', or lower ritsem.min.insync.racks",
         one -> state.lackRacks(one, one.partition().replicas()));
   }
 

@@ -104,6 +104,16 @@ public record InSyncRacks(BrokersImage brokers, int minimum, boolean isOverride)
     }
   }
 
+  /**
+   * Returns the brokers among which automatic placement chooses. Placement treats the brokers
+   * without a rack as one more rack, so they are left out if racks are required and the others are
+   * enough.
+   */
+  List<BrokerRegistration> candidates(List<BrokerRegistration> usable, int replicationFactor) {
+    List<BrokerRegistration> inRacks = usable.stream().filter(InSyncRacks::hasRack).toList();
+    return minimum > 1 && inRacks.size() >= replicationFactor ? inRacks : usable;
+  }
+
   /** Like {@link #check} for consecutive partitions of a topic. */
   void checkAll(String topic, int first, List<PartitionRegistration> partitions, ErrorCode error) {
     for (int i = 0; i < partitions.size(); i++) {
@@ -136,8 +146,13 @@ public record InSyncRacks(BrokersImage brokers, int minimum, boolean isOverride)
     return members.stream()
         .map(brokers::find)
         .filter(Objects::nonNull)
+        .filter(InSyncRacks::hasRack)
         .map(BrokerRegistration::rack)
-        .filter(rack -> rack != null && !rack.isEmpty())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static boolean hasRack(BrokerRegistration broker) {
+    String rack = broker.rack();
+    return rack != null && !rack.isEmpty();
   }
 }

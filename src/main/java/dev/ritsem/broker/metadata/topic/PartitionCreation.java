@@ -54,12 +54,12 @@ final class PartitionCreation {
           throw RequestLimits.excessive();
         }
         roomLeft -= additional;
+        InSyncRacks racks = InSyncRacks.of(image, topic.configs(), configRules);
         List<PartitionRegistration> added =
-            InSyncRacks.of(image, topic.configs(), configRules)
-                .admit(
-                    topic.name(),
-                    topic.partitions().size(),
-                    plan(image, topic, request, additional));
+            racks.admit(
+                topic.name(),
+                topic.partitions().size(),
+                plan(image, racks, topic, request, additional));
         PartitionsCreated event =
             EventWrites.checked(
                 new PartitionsCreated(topic.id(), topic.partitions().size(), added));
@@ -110,11 +110,15 @@ final class PartitionCreation {
   }
 
   private List<PartitionRegistration> plan(
-      ClusterImage image, TopicImage topic, NewPartitions request, int additional) {
+      ClusterImage image,
+      InSyncRacks racks,
+      TopicImage topic,
+      NewPartitions request,
+      int additional) {
     List<List<Integer>> assignments = request.assignments();
     int factor = topic.replicationFactor();
     if (assignments == null) {
-      return planner.placed(image, topic.partitions(), additional, factor);
+      return planner.placed(image, racks, topic.partitions(), additional, factor);
     }
     if (assignments.size() != additional) {
       throw new WireException(

@@ -3,6 +3,7 @@ package dev.ritsem.broker.metadata.topic;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
+import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.config.CordonedLogDirs;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -27,10 +28,14 @@ final class PartitionPlanner {
    * @throws WireException with INVALID_REPLICATION_FACTOR
    */
   List<PartitionRegistration> placed(
-      ClusterImage image, List<PartitionRegistration> existing, int count, int replicationFactor) {
-    return placement
-        .place(CordonedLogDirs.usableBrokers(image), existing, count, replicationFactor)
-        .stream()
+      ClusterImage image,
+      InSyncRacks racks,
+      List<PartitionRegistration> existing,
+      int count,
+      int replicationFactor) {
+    List<BrokerRegistration> brokers =
+        racks.candidates(CordonedLogDirs.usableBrokers(image), replicationFactor);
+    return placement.place(brokers, existing, count, replicationFactor).stream()
         .map(replicas -> registration(image, replicas))
         .toList();
   }

@@ -121,12 +121,12 @@ final class TopicCreation {
     Map<String, String> configs =
         SchemasTopic.withDefaults(
             topic.name(), KeyIndexRules.complete(topic.name(), checkConfigs(topic.configs())));
+    InSyncRacks racks = InSyncRacks.of(image, configs, configRules);
     List<PartitionRegistration> partitions =
-        InSyncRacks.of(image, configs, configRules)
-            .admit(
-                topic.name(),
-                0,
-                topic.assignments().isEmpty() ? placed(image, topic) : assigned(image, topic));
+        racks.admit(
+            topic.name(),
+            0,
+            topic.assignments().isEmpty() ? placed(image, racks, topic) : assigned(image, topic));
     return new TopicImage(topic.name(), newId(image), partitions, configs);
   }
 
@@ -193,7 +193,8 @@ final class TopicCreation {
     return given;
   }
 
-  private List<PartitionRegistration> placed(ClusterImage image, NewTopic topic) {
+  private List<PartitionRegistration> placed(
+      ClusterImage image, InSyncRacks racks, NewTopic topic) {
     int factor = topic.replicationFactor();
     if (factor == 0 || factor < NewTopic.USE_DEFAULT) {
       throw new WireException(
@@ -208,6 +209,7 @@ final class TopicCreation {
     }
     return planner.placed(
         image,
+        racks,
         List.of(),
         partitions == NewTopic.USE_DEFAULT ? settings.defaultPartitions() : partitions,
         factor == NewTopic.USE_DEFAULT ? settings.defaultReplicationFactor() : factor);

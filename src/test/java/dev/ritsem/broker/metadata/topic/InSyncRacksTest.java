@@ -169,6 +169,13 @@ class InSyncRacksTest {
   }
 
   @Test
+  void automaticPlacementAvoidsABrokerWithoutARack() {
+    TopicResult created = cluster.create(new NewTopic("a", 12, 2, Map.of(MIN_RACKS, "2")));
+
+    assertThat(created.error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void partitionsInTooFewRacksAreNotAdded() {
     create(0, 2);
     NewPartitions more = new NewPartitions("a", 3, List.of(List.of(1, 3), List.of(2, 3)));

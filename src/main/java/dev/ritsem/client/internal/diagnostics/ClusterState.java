@@ -51,7 +51,11 @@ public record ClusterState(
    *
    * @param up whether it is not fenced
    */
-  public record Broker(int id, String host, int port, @Nullable String rack, boolean up) {}
+  public record Broker(int id, String host, int port, @Nullable String rack, boolean up) {
+    boolean hasRack() {
+      return rack != null && !rack.isEmpty();
+    }
+  }
 
   /**
    * A topic.
@@ -189,8 +193,8 @@ public record ClusterState(
         && members.stream()
                 .map(member -> brokers.get(member))
                 .filter(Objects::nonNull)
+                .filter(Broker::hasRack)
                 .map(Broker::rack)
-                .filter(rack -> rack != null && !rack.isEmpty())
                 .distinct()
                 .count()
             < needed;

@@ -36,12 +36,14 @@ public final class HealthRules {
   private static final String GROUPS_HELD = "groups-held";
   private static final String STOPPED_BY_RESTARTS = "stopped-by-restarts";
   private static final String FAILED_CONNECTORS = "failed-connectors";
+  private static final String NO_RACK = "no-rack";
   private static final Set<String> LASTING =
       Set.of(
           GROUPS_BEHIND,
           GROUPS_HELD,
           STOPPED_BY_RESTARTS,
           FAILED_CONNECTORS,
+          NO_RACK,
           Redundancy.FEW_VOTERS,
           Redundancy.UNREPLICATED,
           RestartProblems.REPEATED,
@@ -227,6 +229,22 @@ public final class HealthRules {
         "with replicas in fewer racks than ritsem.min.insync.racks: writes with acks=all fail",
         "Set broker.rack on every broker and spread the replicas with 'ritsem balance --now', or lower ritsem.min.insync.racks",
         one -> state.lackRacks(one, one.partition().replicas()));
+    List<String> withoutRack =
+        state.brokers().values().stream()
+            .filter(broker -> !broker.hasRack())
+            .map(broker -> Integer.toString(broker.id()))
+            .toList();
+    if (!withoutRack.isEmpty()
+        && state.topics().values().stream().anyMatch(topic -> topic.minRacks() > 1)) {
+      problems.add(
+          problem(
+              Status.DEGRADED,
+              NO_RACK,
+              "N%s no broker.rack: replicas there do not count for ritsem.min.insync.racks"
+                  .formatted(nodes(withoutRack, "has", "have").substring(1)),
+              withoutRack,
+              "Set broker.rack on every broker, and restart those that lacked it"));
+    }
   }
 
   /** What brings missing replicas back. */

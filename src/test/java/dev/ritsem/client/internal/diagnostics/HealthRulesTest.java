@@ -112,6 +112,20 @@ class HealthRulesTest {
   }
 
   @Test
+  void aBrokerWithoutARackIsNamedIfATopicRequiresRacks() {
+    ClusterState racked = inRacks(ALL, 1, 2, 3);
+    SortedMap<Integer, Broker> brokers = new TreeMap<>(racked.brokers());
+    brokers.put(2, new Broker(2, "host", 9_092, null, true));
+    ClusterState state =
+        new ClusterState("cluster", 1, brokers, racked.topics(), racked.voters(), List.of());
+
+    Health health = HealthRules.of(state, EMPTY_DISKS, GroupLags.NONE);
+
+    assertThat(health.status()).isEqualTo(Status.DEGRADED);
+    assertThat(health.summary()).startsWith("Node 2 has no broker.rack");
+  }
+
+  @Test
   void theLastInSyncReplicaOfANeededRackMayNotRestart() {
     ClusterState state = inRacks(ALL, 1, 3);
 

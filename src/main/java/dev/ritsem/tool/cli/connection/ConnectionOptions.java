@@ -59,7 +59,8 @@ public final class ConnectionOptions {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long to wait for a broker's response (default: 30).")
+      description =
+          "How long to wait for a broker's response (default: 30, or 120 for a record to be written).")
   private @Nullable Integer timeoutSeconds;
 
   /**

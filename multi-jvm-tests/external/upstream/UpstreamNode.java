@@ -145,6 +145,10 @@ final class UpstreamNode implements StartObserver, Feature {
     settings.putIfAbsent("num.network.threads", "1");
     // Tests expect replicas to stay where they have put them.
     settings.put("ritsem.balance", "off");
+    // Tests expect the remote segments of a deleted topic to go at once.
+    if (Runner.currentClass().contains(".tiered.")) {
+      settings.put("ritsem.deleted.topic.retention.ms", "0");
+    }
     if (Runner.currentClass().endsWith("GroupCoordinatorIntegrationTest")) {
       // See StandIn.compactOffsets.
       settings.putAll(

@@ -3,6 +3,7 @@ package dev.ritsem.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.node.ClusterContents;
+import dev.ritsem.testing.Purges;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -59,6 +60,7 @@ class KafkaAfterLongUseIT {
       use.check();
       use.keepAll();
     }
+    Purges.ofAllDeletedTopics(node.bootstrap());
     List<String> ofRitsem = contents(node);
     node.stop();
     node.changeHands("release-to-kafka");

@@ -10,6 +10,7 @@ import dev.ritsem.node.internal.takeover.KafkaRelease;
 import dev.ritsem.node.internal.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;
 import dev.ritsem.testing.Patience;
+import dev.ritsem.testing.Purges;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
@@ -203,6 +204,7 @@ class KafkaRoundTripIT {
       }
       admin.createTopics(List.of(new NewTopic(RIDES.topic(), 1, (short) 1))).all().get();
       admin.deleteTopics(Set.of("only-in-the-log")).all().get();
+      Purges.ofAllDeletedTopics(bootstrap());
       admin
           .incrementalAlterConfigs(
               Map.of(

@@ -70,6 +70,7 @@ class HashKeyRules {
           "IsrProposals$Key",
           "PartitionRef",
           "TopicIdPartition",
+          "TrashedPartitions$Key",
           // The table has a limit, and a request looks up one key.
           "AbortedSearches$SearchedPart",
           "HttpConsumers$Key",

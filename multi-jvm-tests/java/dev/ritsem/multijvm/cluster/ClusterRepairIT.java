@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
@@ -50,7 +52,7 @@ class ClusterRepairIT {
   }
 
   @Test
-  void aTopicDeletedWhileANodeWasDownIsSetAsideThere() {
+  void aTopicDeletedWhileANodeWasDownIsKeptAndReturns() {
     RealNode away = CLUSTER.node(3);
     AuditedTopic.create(CLUSTER, "gone", 2);
     AuditedTopic.create(CLUSTER, "reborn", 2);
@@ -75,7 +77,7 @@ class ClusterRepairIT {
 
     Deadline.in(LIMIT)
         .await(
-            "the deleted topic's files are set aside on " + away,
+            "the deleted topic's files are in the trash of " + away,
             () -> directoriesOf("gone", away).isEmpty());
     ReplicaFiles.mustAgree(CLUSTER, "reborn", 2);
     for (int p = 0; p < 2; p++) {
@@ -83,6 +85,22 @@ class ClusterRepairIT {
           .extracting(record -> new String(record.value(), UTF_8))
           .containsOnly("new");
     }
+
+    ExternalProgram.command(
+            "",
+            Checkout.root().resolve("scripts/ritsem").toString(),
+            "topics",
+            "--undelete",
+            "--topic",
+            "gone",
+            "--bootstrap-server",
+            away.bootstrap())
+        .mustSucceed();
+    AuditedTopic.awaitAllInSync(CLUSTER, "gone");
+    ReplicaFiles.mustAgree(CLUSTER, "gone", 2);
+    assertThat(Clients.readAll(CLUSTER, new TopicPartition("gone", 0)))
+        .extracting(record -> new String(record.value(), UTF_8))
+        .containsOnly("old");
   }
 
   @Test

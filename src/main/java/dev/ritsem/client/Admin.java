@@ -3,6 +3,7 @@ package dev.ritsem.client;
 import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
 import dev.ritsem.client.admin.ClusterDescription;
+import dev.ritsem.client.admin.DeletedTopicListing;
 import dev.ritsem.client.admin.ElectionResult;
 import dev.ritsem.client.admin.Health;
 import dev.ritsem.client.admin.LogDirsDescription;
@@ -12,6 +13,7 @@ import dev.ritsem.client.admin.OffsetTarget;
 import dev.ritsem.client.admin.OngoingReassignment;
 import dev.ritsem.client.admin.PartitionsRejectedException;
 import dev.ritsem.client.admin.Reassignment;
+import dev.ritsem.client.admin.UndeletedTopic;
 import dev.ritsem.client.internal.ClientThreads;
 import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.admin.AdminConnection;
@@ -145,9 +147,38 @@ public final class Admin implements AutoCloseable {
     return topics.delete(id);
   }
 
-  /** Deletes a topic with its records. */
+  /**
+   * Deletes a topic with its records. In Ritsem, {@link #undeleteTopic} can undo that for a while.
+   */
   public CompletionStage<Done> deleteTopic(String topic) {
     return topics.delete(topic);
+  }
+
+  /**
+   * The deleted topics that the caller may describe and that are not purged yet, the oldest first.
+   * Fails with {@link org.apache.kafka.common.errors.UnsupportedVersionException} on Apache Kafka.
+   */
+  public CompletionStage<List<DeletedTopicListing>> listDeletedTopics() {
+    return topics.listDeleted();
+  }
+
+  /**
+   * Brings a deleted topic back with its ID, records, configs and group offsets. Requires the
+   * permission to delete it. Fails with {@link org.apache.kafka.common.errors.TopicExistsException}
+   * if its name is in use, and with {@link org.apache.kafka.common.errors.UnknownTopicIdException}
+   * if it is purged.
+   */
+  public CompletionStage<UndeletedTopic> undeleteTopic(Uuid id) {
+    return topics.undelete(id);
+  }
+
+  /**
+   * Removes a deleted topic for good, and frees its space. Requires the permission to delete it.
+   * Fails with {@link org.apache.kafka.common.errors.UnknownTopicIdException} if it is purged
+   * already.
+   */
+  public CompletionStage<Done> purgeTopic(Uuid id) {
+    return topics.purge(id);
   }
 
   /** The partitions of a topic, with leader, replicas and in-sync replicas. */

@@ -270,6 +270,24 @@ class KafkaReleaseTest {
   }
 
   @Test
+  void filesInTheTrashAreNeverRemoved() throws Exception {
+    KafkaData.STOPPED.unpackTo(data);
+    approve();
+    start().close();
+    Path trashed =
+        Files.createDirectory(data.resolve("a/gone-0." + "1".repeat(32) + ".0.2.2.clean-trash"));
+    Files.writeString(trashed.resolve("00000000000000000000.log"), "records");
+
+    assertThatThrownBy(this::release)
+        .hasMessageContainingAll("gone-0", "undelete or purge", "--force");
+    new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings(data))).run(null, true);
+
+    assertThat(data.resolve("a"))
+        .isDirectoryContaining("glob:**/gone-0.*-stray")
+        .isDirectoryNotContaining("glob:**-trash");
+  }
+
+  @Test
   void aKilledNodeWithoutOtherReplicasIsReleased() throws Exception {
     KafkaData.STOPPED.unpackTo(data);
     approve();

@@ -200,10 +200,14 @@ final class BrokerService {
 
   /** The call names its topic, so it is not sent to a replica of another topic with that name. */
   void readKey(TopicIdPartition partition, KeyRead read, Consumer<EnvelopeResponseData> answer) {
-    Partition replica = process.replicas().find(partition.topicPartition());
-    if (replica == null || replica.id().equals(partition)) {
+    if (!hasOtherTopic(partition)) {
       send(RitsemCalls.READ_KEY.request(read), EnvelopeResponseData.class, answer);
     }
+  }
+
+  private boolean hasOtherTopic(TopicIdPartition partition) {
+    Partition replica = process.replicas().find(partition.topicPartition());
+    return replica != null && !replica.id().equals(partition);
   }
 
   /** Reads from the leader or a follower, and waits for records if there are none. */
@@ -319,6 +323,9 @@ final class BrokerService {
 
   /** Requests the first offset whose record is not older than a timestamp; -1 if there is none. */
   void listOffset(TopicIdPartition partition, long timestamp, Consumer<AtOffset> answer) {
+    if (hasOtherTopic(partition)) {
+      return;
+    }
     ListOffsetsPartition wanted =
         new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(timestamp);
     send(
@@ -339,6 +346,9 @@ final class BrokerService {
 
   /** Moves the log start offset up. */
   void deleteRecords(TopicIdPartition partition, long beforeOffset, Consumer<AtOffset> answer) {
+    if (hasOtherTopic(partition)) {
+      return;
+    }
     DeleteRecordsPartition wanted =
         new DeleteRecordsPartition()
             .setPartitionIndex(partition.partition())

@@ -184,6 +184,16 @@ class ClusterMutation {
     return false;
   }
 
+  /** Whether deleted topics may return, so that the checks of their partitions go on. */
+  boolean undeletes() {
+    return false;
+  }
+
+  /** Whether the operator creates missing topics now, as a client's automatic creation does. */
+  boolean createsTopics() {
+    return true;
+  }
+
   /** The topics that the operator creates, in this order. */
   List<NewTopic> topics(ClusterScenario scenario) {
     return scenario.topics();

@@ -8,6 +8,7 @@ import dev.ritsem.base.TransactionEnd;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -53,6 +54,9 @@ final class ClusterObserver {
   private final Map<BrokerId, Machine> machines;
   private final SimulatedTier tier;
 
+  /** Whether the checks go on while a topic is deleted. Otherwise it counts as purged. */
+  private final boolean expectsUndeletes;
+
   /** The partitions of the committed metadata. */
   private final Map<TopicIdPartition, ObservedPartition> partitions = new LinkedHashMap<>();
 
@@ -68,8 +72,10 @@ final class ClusterObserver {
       ClusterScenario scenario,
       Scheduler scheduler,
       Map<BrokerId, Machine> machines,
-      SimulatedTier tier) {
+      SimulatedTier tier,
+      boolean expectsUndeletes) {
     this.tier = tier;
+    this.expectsUndeletes = expectsUndeletes;
     this.invariants = invariants;
     this.scenario = scenario;
     this.scheduler = scheduler;
@@ -109,7 +115,13 @@ final class ClusterObserver {
   }
 
   PartitionRegistration registration(ObservedPartition partition) {
-    return Objects.requireNonNull(TopicsImage.of(image).partition(partition.id().topicPartition()));
+    return Objects.requireNonNull(registration(image, partition.id()));
+  }
+
+  private static @Nullable PartitionRegistration registration(
+      ClusterImage image, TopicIdPartition id) {
+    TopicImage topic = DeletedTopicsImage.findUnpurged(image, id.topicId());
+    return topic == null ? null : topic.partition(id.partition());
   }
 
   /** How often a replica has begun to lead. */
@@ -125,15 +137,31 @@ final class ClusterObserver {
       ClusterImage before = image;
       images.add(before);
       image = committed;
-      partitions.keySet().removeIf(id -> TopicsImage.of(image).find(id.topicId()) == null);
+      partitions
+          .keySet()
+          .removeIf(id ->
+              expectsUndeletes
+                  ? registration(image, id) == null
+                  : TopicsImage.of(image).find(id.topicId()) == null);
+      partitions.values().forEach(this::followDeletion);
       TopicsImage.of(image).all().forEach(this::observe);
       partitions.values().forEach(partition -> applyAcceptedLoss(partition, before));
     }
   }
 
+  private void followDeletion(ObservedPartition partition) {
+    boolean isDeleted = TopicsImage.of(image).find(partition.id().topicId()) == null;
+    partition.setDeleted(isDeleted);
+    if (isDeleted
+        && TopicsImage.of(image).find(partition.id().topic()) != null
+        && Exclusion.REUSED_NAME.applies()) {
+      partition.log().mayAbortBefore(registration(partition).leaderEpoch());
+    }
+  }
+
   /** An unclean election excuses a loss only if the operator has requested it. */
   private void applyAcceptedLoss(ObservedPartition partition, ClusterImage before) {
-    PartitionRegistration old = TopicsImage.of(before).partition(partition.id().topicPartition());
+    PartitionRegistration old = registration(before, partition.id());
     PartitionRegistration now = registration(partition);
     if (old != null
         && now.recovery().uncleanEpoch() > old.recovery().uncleanEpoch()

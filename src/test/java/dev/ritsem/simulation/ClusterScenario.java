@@ -162,6 +162,7 @@ record ClusterScenario(
     values.put(LogSettings.RETENTION_CHECK_INTERVAL_MS, String.valueOf(100 + random.nextInt(600)));
     values.put(LogSettings.SEGMENT_DELETE_DELAY_MS, "300");
     values.put(LogSettings.STRAY_RETENTION_MS, "3000");
+    values.put(ControllerSettings.DELETED_TOPIC_RETENTION_MS, "3000");
     values.put(LogSettings.SCRUB_INTERVAL_MS, String.valueOf(2_000 + random.nextInt(8_000)));
     values.put(FrontEnd.CATALOGUE.find("ritsem.http.address").orElseThrow(), "");
     values.put(ControllerSettings.SNAPSHOT_EVERY_EVENTS, random.nextInt(4) == 0 ? "15" : "1000");

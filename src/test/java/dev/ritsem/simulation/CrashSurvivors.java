@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class CrashSurvivors {
   private static final int SECTOR_BYTES = 512;
 
+  /** In the trash, the name has the recovery point and the high watermark. */
+  private static final Pattern TRASH = Pattern.compile("\\.(\\d+)\\.(\\d+)\\.[a-z]+-trash$");
+
   private final CommittedLog log;
   private final SegmentScanner scanner;
   private final SimulatedDisk disk;
@@ -173,6 +176,10 @@ final class CrashSurvivors {
     TopicPartition name = log.partition().topicPartition();
     Pattern line = Pattern.compile("(?m)^%s %d (\\d+)\n".formatted(name.topic(), name.partition()));
     for (Path directory : scanner.directories(disk)) {
+      Matcher trash = TRASH.matcher(directory.toString());
+      if (trash.find()) {
+        return Long.parseLong(trash.group(fileName.startsWith("recovery") ? 1 : 2));
+      }
       Path file = directory.resolveSibling(fileName);
       if (disk.exists(file)) {
         byte[] bytes = SegmentScanner.content(disk, file);

@@ -67,7 +67,12 @@ enum Exclusion {
    * the final comparison has begun. No replica is removed while an object is damaged. The copy of a
    * replica that moves to another log directory is damaged only if another replica is intact.
    */
-  REASSIGNED_COPIES("A reassignment verifies the remaining replicas only once");
+  REASSIGNED_COPIES("A reassignment verifies the remaining replicas only once"),
+  /**
+   * If another topic has had the name of a deleted one, the transactions that were open in it may
+   * be aborted there, whatever their coordinator has decided.
+   */
+  REUSED_NAME("An undelete can abort transactions");
 
   private static final Set<Exclusion> SWITCHED_OFF =
       Stream.of(System.getProperty("ritsem.simulation.allow", "").split(","))

@@ -4,9 +4,9 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ScannedReplica;
@@ -295,7 +295,7 @@ final class FaultBudget {
   }
 
   private int minInSync(ObservedPartition partition) {
-    TopicImage topic = TopicsImage.of(observer.image()).find(partition.id().topicId());
+    TopicImage topic = DeletedTopicsImage.findUnpurged(observer.image(), partition.id().topicId());
     // An internal topic that a broker has created has the default.
     String configured =
         Objects.requireNonNull(topic).configs().getOrDefault("min.insync.replicas", "1");

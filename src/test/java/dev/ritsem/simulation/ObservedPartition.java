@@ -53,6 +53,7 @@ final class ObservedPartition {
   private long deletedBefore;
 
   private boolean lossAccepted;
+  private boolean isDeleted;
 
   /** The size of the objects before an unclean election, which remain until they expire. */
   private long abandonedBytes;
@@ -85,6 +86,16 @@ final class ObservedPartition {
     return SystemTopics.hasStateOfBrokers(id().topic());
   }
 
+  /** Whether its topic is deleted, but can be undeleted. */
+  boolean isDeleted() {
+    return isDeleted;
+  }
+
+  void setDeleted(boolean deleted) {
+    isDeleted = deleted;
+    scanners.values().forEach(scanner -> scanner.setDeleted(deleted));
+  }
+
   SegmentScanner scanner(BrokerId broker) {
     return Objects.requireNonNull(scanners.get(broker));
   }
@@ -111,6 +122,7 @@ final class ObservedPartition {
         .filter(file ->
             disk.exists(
                 Objects.requireNonNull(file.getParent()).resolveSibling(".kafka_cleanshutdown")))
+        .filter(file -> !file.toString().contains(".dirty-trash/"))
         .filter(file ->
             !durable.exists(file)
                 || !Arrays.equals(

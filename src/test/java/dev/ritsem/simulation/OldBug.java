@@ -38,6 +38,36 @@ enum OldBug {
       Edits.shortLogIgnoredIf("!state.cleanShutdown()"),
       Edits.FOLLOWERS_TRUNCATE),
 
+  /** The objects of a topic are deleted although it can be undeleted. */
+  UNDELETE_AFTER_SWEEP(
+      ClusterScenario::tiered,
+      Symptoms.LOST_RECORDS,
+      new SourceEdit(
+          "broker.tier.TieredStorage",
+          "DeletedTopicsImage.findUnpurged(parts.images().current(), one.partition().id().topicId())",
+          "TopicsImage.of(parts.images().current()).find(one.partition().id().topicId())")),
+  /** A marker for a deleted partition is dropped. */
+  UNDELETE_WITHOUT_MARKER(
+      scenario -> true,
+      "a transaction has no marker|TransactionsEndAsAcknowledged",
+      new SourceEdit(
+          "broker.server.transaction.MarkerCore", "toRecord(one, partition).isPresent()", "false")),
+  /** A group's offsets are removed with the deletion. */
+  UNDELETE_WITHOUT_OFFSETS(
+      scenario -> true,
+      "CommittedOffsetsStay",
+      new SourceEdit(
+          "broker.coordinator.group.offset.OffsetExpiry",
+          "output.append(SavedOffsets.saving(offsets.groupId(), committed, noted.topicId()));",
+          "")),
+  /** A broker that was down during the deletion takes the topic's files for strays. */
+  UNDELETE_OF_STRAYS(
+      scenario -> has(scenario, Fault.OUTAGE, Fault.KILL),
+      Symptoms.LOST_RECORDS,
+      new SourceEdit(
+          "broker.replication.hosting.ReplicaAssigner",
+          "trash.foundOfDeleted(before, image).forEach(this::deleted);",
+          "")),
   /** A replica votes with the altered leader that it has copied. */
   COPY_VOTES_WITH_ITS_SOURCE(
       scenario -> scenario.replication().factor() == 3 && !scenario.tiered(),
@@ -401,6 +431,15 @@ enum OldBug {
 
   List<SourceEdit> edits() {
     return edits;
+  }
+
+  /** Runs the simulation that must find the bug. */
+  void run(long seed) {
+    if (name().startsWith("UNDELETE_")) {
+      UndeleteSimulationTest.run(seed);
+    } else {
+      simulation().run(seed);
+    }
   }
 
   SimulationContract<?> simulation() {

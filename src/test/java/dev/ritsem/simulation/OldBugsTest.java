@@ -56,7 +56,7 @@ class OldBugsTest {
         .as("the failures with %s in %d seeds", bug, SEEDS)
         .anyMatch(line -> line.startsWith(Search.FOUND));
     // The seed must pass without the bug.
-    bug.simulation().run(Long.parseLong(failures.getLast().split(" ", -1)[3]));
+    bug.run(Long.parseLong(failures.getLast().split(" ", -1)[3]));
   }
 
   private static Map<Path, String> editedSources(OldBug bug) throws IOException {
@@ -131,7 +131,7 @@ class OldBugsTest {
       for (long seed = 1; seed <= SEEDS && !found; seed++) {
         if (bug.canAffect(seed)) {
           try {
-            bug.simulation().run(seed);
+            bug.run(seed);
           } catch (AssertionError | RuntimeException failure) {
             found = bug.isShownBy(failure);
             failures.add(

@@ -104,7 +104,7 @@ final class Operator {
     TopicsImage existing = TopicsImage.of(cluster.observer().image());
     List<NewTopic> missing =
         topics.stream().filter(topic -> existing.find(topic.name()) == null).toList();
-    if (!missing.isEmpty()) {
+    if (!missing.isEmpty() && cluster.mutation().createsTopics()) {
       ask(new CreateTopics(missing, /* validateOnly= */ false));
     }
     cluster.scheduler().afterMs(AGAIN_MS, this::keepTopics);
@@ -117,7 +117,10 @@ final class Operator {
             random.nextInt(2 * PAUSE_MS),
             () -> {
               if (!over && !operations.isEmpty()) {
-                List<ObservedPartition> partitions = cluster.observer().partitions();
+                List<ObservedPartition> partitions =
+                    cluster.observer().partitions().stream()
+                        .filter(one -> !one.isDeleted())
+                        .toList();
                 if (!partitions.isEmpty()) {
                   act(any(operations), any(partitions));
                 }

@@ -1,5 +1,6 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ScannedReplica;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,11 @@ final class SegmentScanner {
 
   private boolean checksOrder;
 
+  /** Whether the topic is deleted now, and whether it ever was. */
+  private boolean isDeleted;
+
+  private boolean wasDeleted;
+
   SegmentScanner(CommittedLog log, List<Path> logDirectories, Forgeries forgeries) {
     this.log = log;
     this.forgeries = forgeries;
@@ -50,7 +57,43 @@ final class SegmentScanner {
 
   /** The directories of the replica on a disk: one, except during a move. */
   List<Path> directories(SimulatedDisk disk) {
-    return directories.stream().filter(disk::exists).toList();
+    List<Path> named = directories.stream().filter(disk::exists).toList();
+    if (!wasDeleted) {
+      return named;
+    }
+    // Another topic may have the name now.
+    List<Path> trash = directories.stream().flatMap(one -> trashBeside(one, disk)).toList();
+    return Stream.concat(
+            named.stream()
+                .filter(one ->
+                    marksIn(disk, one).anyMatch(this::isOwnMark)
+                        || (trash.isEmpty()
+                            && !(isDeleted && marksIn(disk, one).findAny().isPresent()))),
+            trash.stream())
+        .toList();
+  }
+
+  private Stream<Path> trashBeside(Path named, SimulatedDisk disk) {
+    TopicId id = log.partition().topicId();
+    String prefix =
+        "%s.%016x%016x.".formatted(named, id.mostSignificantBits(), id.leastSignificantBits());
+    return disk.directories().stream()
+        .filter(one -> one.toString().startsWith(prefix) && one.toString().endsWith("-trash"));
+  }
+
+  private static Stream<String> marksIn(SimulatedDisk disk, Path directory) {
+    return disk.filesBelow(directory).stream()
+        .map(Path::toString)
+        .filter(name -> name.endsWith(".journaled"));
+  }
+
+  private boolean isOwnMark(String mark) {
+    return mark.endsWith(log.partition().topicId() + ".journaled");
+  }
+
+  void setDeleted(boolean deleted) {
+    isDeleted = deleted;
+    wasDeleted |= deleted;
   }
 
   /**
@@ -59,7 +102,7 @@ final class SegmentScanner {
    */
   List<Path> segments(SimulatedDisk disk) {
     List<Path> segments = new ArrayList<>();
-    for (Path directory : directories) {
+    for (Path directory : wasDeleted ? directories(disk) : directories) {
       for (Path file : disk.filesBelow(directory)) {
         if (isSegment(file)) {
           segments.add(file);
@@ -77,11 +120,9 @@ final class SegmentScanner {
 
   /** Whether the directory of the replica's name has the manifest mark of another topic. */
   boolean holdsOtherTopic(SimulatedDisk disk) {
-    String own = log.partition().topicId() + ".journaled";
     return directories.stream()
-        .flatMap(directory -> disk.filesBelow(directory).stream())
-        .map(Path::toString)
-        .anyMatch(name -> name.endsWith(".journaled") && !name.endsWith(own));
+        .flatMap(directory -> marksIn(disk, directory))
+        .anyMatch(mark -> !isOwnMark(mark));
   }
 
   Forgeries forgeries() {
@@ -141,6 +182,8 @@ final class SegmentScanner {
   SegmentScanner acceptingMovedBatches() {
     SegmentScanner other =
         new SegmentScanner(log, directories.stream().map(Path::getParent).toList(), forgeries);
+    other.isDeleted = isDeleted;
+    other.wasDeleted = wasDeleted;
     other.acceptMovedBatches();
     return other;
   }

@@ -22,6 +22,7 @@ import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import dev.ritsem.simulation.invariant.SequencesAreWhole;
 import dev.ritsem.simulation.invariant.TimeSearchesSkipNothing;
 import dev.ritsem.simulation.invariant.TransactionsEndAsAcknowledged;
+import dev.ritsem.simulation.invariant.UndeleteLosesNothing;
 import dev.ritsem.testing.Seeds;
 import java.util.List;
 import java.util.Random;
@@ -90,6 +91,7 @@ final class Simulation {
         new CommittedOffsetsStay(),
         new LogStartMovesForAReason(),
         new DeletedRecordsStayDeleted(),
+        new UndeleteLosesNothing(),
         new NobodyServesThePast(SILENT_AFTER_MS),
         new InSyncReplicasAgree(),
         new OnlyAlteredReplicasDiffer(),

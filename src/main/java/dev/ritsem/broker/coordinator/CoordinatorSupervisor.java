@@ -14,6 +14,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -173,8 +174,11 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
     }
     TopicsImage before = TopicsImage.of(image);
     image = changed.newest().get();
-    if (!areSame(before, TopicsImage.of(image))) {
+    boolean haveChanged = !areSame(before, TopicsImage.of(image));
+    if (haveChanged || !areSame(DeletedTopicsImage.of(shown), DeletedTopicsImage.of(image))) {
       showTopics();
+    }
+    if (haveChanged) {
       led = leaderships();
       follow();
     }
@@ -184,8 +188,9 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
   private void showTopics() {
     TopicsImage before = TopicsImage.of(shown);
     TopicsImage outline = TopicsImage.of(image).outline(before);
-    if (!areSame(before, outline)) {
-      shown = image.withOnly(TopicsImage.PART, outline);
+    DeletedTopicsImage deleted = DeletedTopicsImage.of(image);
+    if (!areSame(before, outline) || !areSame(DeletedTopicsImage.of(shown), deleted)) {
+      shown = image.withOnly(TopicsImage.PART, outline).with(DeletedTopicsImage.PART, deleted);
       running.values().forEach(one -> one.actor.tell(new PartitionCoordinator.TopicsChanged()));
     }
   }
@@ -319,7 +324,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
 
   // Compares references: images share the parts that did not change.
   @SuppressWarnings("ReferenceEquality")
-  private static boolean areSame(TopicsImage one, TopicsImage other) {
+  private static boolean areSame(Record one, Record other) {
     return one == other;
   }
 }

@@ -40,6 +40,8 @@ import dev.ritsem.broker.metadata.telemetry.ClientMetricsRequest;
 import dev.ritsem.broker.metadata.token.DelegationTokenControl;
 import dev.ritsem.broker.metadata.token.DelegationTokenRequest;
 import dev.ritsem.broker.metadata.token.DelegationTokensImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicRequest;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicControl;
 import dev.ritsem.broker.metadata.topic.TopicRequest;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -67,7 +69,8 @@ public final class MetadataSubjects {
               HistoryImage.PART,
               AclsImage.PART,
               BrokersImage.PART,
-              TopicsImage.PART));
+              TopicsImage.PART,
+              DeletedTopicsImage.PART));
 
   /** The request types that the controller accepts. */
   public static final List<Class<?>> REQUESTS =
@@ -84,7 +87,8 @@ public final class MetadataSubjects {
           HistoryRequest.class,
           AclRequest.class,
           BrokerRequest.class,
-          TopicRequest.class);
+          TopicRequest.class,
+          DeletedTopicRequest.class);
 
   private MetadataSubjects() {}
 
@@ -101,8 +105,7 @@ public final class MetadataSubjects {
       BrokerLiveness liveness,
       MutationQuotas mutations,
       ClockAndRandomness sources) {
-    TopicControl topics =
-        new TopicControl(settings, configs.topics(), sources.ids(), sources.random(), mutations);
+    TopicControl topics = new TopicControl(settings, configs.topics(), sources, mutations);
     return new ControllerCore(
         List.of(
             new ProducerIdControl(),

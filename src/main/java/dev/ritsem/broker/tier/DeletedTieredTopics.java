@@ -8,10 +8,11 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRequest.FindTieredTopics;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Partition;
 import dev.ritsem.broker.replication.PartitionView;
 import dev.ritsem.broker.replication.Role;
@@ -34,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the remote segments of topics that were deleted, or are not tiered any more, if the
+ * Deletes the remote segments of topics that were purged, or are not tiered any more, if the
  * leaders of their partitions ended before they could. The leaders of the metadata topic do this:
  * each one searches its partitions when it becomes leader, after topics were deleted, and once a
  * day, because a leader that was cut off may have gone on copying. For the timer's thread, except
@@ -54,7 +55,7 @@ final class DeletedTieredTopics {
   private final LongSupplier waitMs;
   private final BlockingWaits waits;
   private final Map<TopicIdPartition, Search> searches = new HashMap<>();
-  private TopicsImage seen = TopicsImage.EMPTY;
+  private ClusterImage seen = ClusterImage.EMPTY;
 
   /** The searches of one partition of the metadata topic, in one leader epoch. */
   private static final class Search {
@@ -139,13 +140,14 @@ final class DeletedTieredTopics {
   // An image never changes.
   @SuppressWarnings("ReferenceEquality")
   private boolean wereDeleted() {
-    TopicsImage now = TopicsImage.of(images.current());
-    TopicsImage before = seen;
+    ClusterImage now = images.current();
+    ClusterImage before = seen;
     seen = now;
     return now != before
-        && before.all().stream()
-            .anyMatch(
-                topic -> TopicImage.isTiered(topic) && !TopicImage.isTiered(now.find(topic.id())));
+        && DeletedTopicsImage.allUnpurged(before)
+            .anyMatch(topic ->
+                TopicImage.isTiered(topic)
+                    && !TopicImage.isTiered(DeletedTopicsImage.findUnpurged(now, topic.id())));
   }
 
   private void runIfDue(Partition partition, Search search) {
@@ -188,12 +190,14 @@ final class DeletedTieredTopics {
       search.nextNanos = later();
       return Long.MAX_VALUE;
     }
-    TopicsImage image = TopicsImage.of(images.current());
+    ClusterImage image = images.current();
     LeftSegments.Page page =
         LeftSegments.in(
             log,
             partition.id().partition(),
-            owner -> !TopicImage.isTiered(image.find(WireIds.topicId(owner.topicId()))),
+            owner ->
+                !TopicImage.isTiered(
+                    DeletedTopicsImage.findUnpurged(image, WireIds.topicId(owner.topicId()))),
             Math.max(offset, log.logStartOffset()),
             OperationLimit.LEFT_SEGMENTS.bytes() / RemoteLog.SEGMENT_HEAP_BYTES);
     if (!delete(page.segments(), image)) {
@@ -203,7 +207,7 @@ final class DeletedTieredTopics {
   }
 
   /** Returns false if some must be deleted later. */
-  private boolean delete(List<RemoteLogSegmentMetadata> left, TopicsImage image)
+  private boolean delete(List<RemoteLogSegmentMetadata> left, ClusterImage image)
       throws RemoteStorageException, IOException, InterruptedException {
     if (left.isEmpty()) {
       return true;
@@ -218,7 +222,8 @@ final class DeletedTieredTopics {
                 CONTROLLER_LIMIT,
                 "cannot get the tiered topics from the controller"));
     left.removeIf(segment ->
-        tiered.contains(topic(segment)) || isOfPresent(image.find(topic(segment)), segment));
+        tiered.contains(topic(segment))
+            || isOfPresent(DeletedTopicsImage.findUnpurged(image, topic(segment)), segment));
     if (left.isEmpty()) {
       return true;
     }

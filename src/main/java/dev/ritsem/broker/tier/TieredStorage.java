@@ -11,8 +11,12 @@ import dev.ritsem.base.limit.MemoryArea;
 import dev.ritsem.base.time.Backoff;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.read.RemoteLog;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.DeletedTopic;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.metrics.MetricsSource;
@@ -29,6 +33,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -77,6 +82,9 @@ public final class TieredStorage {
 
   /** Changed by the timer's thread. */
   private final Map<TopicIdPartition, UploadScheduler> work = new ConcurrentHashMap<>();
+
+  /** As of the timer's last check. */
+  private DeletedTopicsImage undeletable = DeletedTopicsImage.EMPTY;
 
   /**
    * What tiered storage is built with.
@@ -273,6 +281,7 @@ public final class TieredStorage {
       parts.metadata().onPartitionLeadershipChanges(leaders, followers);
     }
     endWithout(present);
+    deletePurged();
     deletedTopics.check(parts.replicas().all());
     work.values().forEach(UploadScheduler::charge);
     work.values().forEach(UploadScheduler::runDue);
@@ -321,8 +330,10 @@ public final class TieredStorage {
       if (present.contains(one.partition().id())) {
         continue;
       }
+      // A topic that can be undeleted keeps its segments, like one whose replica has moved away.
       boolean exists =
-          TopicsImage.of(parts.images().current()).find(one.partition().id().topicId()) != null;
+          DeletedTopicsImage.findUnpurged(parts.images().current(), one.partition().id().topicId())
+              != null;
       boolean tiered = exists && one.partition().view().config().isTiered();
       if (tiered || !one.wasLeader()) {
         all.remove();
@@ -343,6 +354,42 @@ public final class TieredStorage {
               new Deleted(one.name(), one.tieredEpoch(), one.partition().remoteCharge()),
               /* failures= */ 0);
         }
+      }
+    }
+  }
+
+  /**
+   * Deletes the segments of purged topics, whose leaders have ended long ago. The first active
+   * replica of each partition does it. Only a plugin's metadata need that: {@link
+   * DeletedTieredTopics} searches Ritsem's own.
+   */
+  // Images share the parts that have not changed.
+  @SuppressWarnings("ReferenceEquality")
+  private void deletePurged() {
+    ClusterImage image = parts.images().current();
+    DeletedTopicsImage before = undeletable;
+    undeletable = DeletedTopicsImage.of(image);
+    if (before == undeletable || parts.metadata() instanceof SegmentHistory) {
+      return;
+    }
+    for (DeletedTopic deleted : before.all()) {
+      if (TopicImage.isTiered(deleted.topic())
+          && DeletedTopicsImage.findUnpurged(image, deleted.id()) == null) {
+        deletePurged(deleted.topic(), BrokersImage.of(image));
+      }
+    }
+  }
+
+  private void deletePurged(TopicImage topic, BrokersImage brokers) {
+    for (int number = 0; number < topic.partitions().size(); number++) {
+      Optional<BrokerId> responsible =
+          topic.partitions().get(number).replicas().stream().filter(brokers::isActive).findFirst();
+      if (responsible.equals(Optional.of(parts.self()))) {
+        var name =
+            new org.apache.kafka.common.TopicIdPartition(
+                WireIds.uuid(topic.id()), number, topic.name());
+        parts.metadata().onPartitionLeadershipChanges(Set.of(name), Set.of());
+        delete(new Deleted(name, topic.tieredEpoch(), segments -> {}), /* failures= */ 0);
       }
     }
   }

@@ -18,6 +18,9 @@ public final class Main {
   /** Set by the launcher script if standard output is a pipe. */
   private static final String PIPE = "ritsem.pipe";
 
+  /** Set by the launcher script if a person types the input. */
+  private static final String TYPING = "ritsem.typing";
+
   private static final int OUTPUT_BUFFER_BYTES = 1 << 16;
 
   private Main() {}
@@ -29,7 +32,8 @@ public final class Main {
             new BufferedOutputStream(
                 new StandardOutput(
                     new FileOutputStream(FileDescriptor.out), Boolean.getBoolean(PIPE)),
-                OUTPUT_BUFFER_BYTES));
+                OUTPUT_BUFFER_BYTES),
+            Boolean.getBoolean(TYPING));
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     System.exit(
         StartRequest.readPlain(arguments)

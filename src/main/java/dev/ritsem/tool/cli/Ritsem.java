@@ -97,7 +97,7 @@ final class Ritsem extends RitsemCommand {
           new CommandGroup(
               "Topics and records",
               List.of(
-                  new Member("topics", "Manage topics.", console -> new TopicsCommand()),
+                  new Member("topics", "Manage topics.", TopicsCommand::new),
                   new Member("configs", "Manage dynamic configs.", console -> new ConfigsCommand()),
                   new Member("produce", "Write records to a topic.", ProduceCommand::new),
                   new Member("consume", "Read records from a topic.", ConsumeCommand::new),

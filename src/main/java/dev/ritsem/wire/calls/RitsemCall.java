@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * or an error code with a message. Both sides ignore fields that they do not know, so only an
  * incompatible change needs a new version.
  *
- * @param permission the operation that the caller needs an ACL for: on the topic if the call reads
- *     records, and otherwise on the cluster
+ * @param permission the operation that the caller needs an ACL for: on the topics if the call is
+ *     about single topics, and otherwise on the cluster
  * @param requestBytesMax the limit of a request, whose JSON is read in one step
  */
 public record RitsemCall<Q, R>(

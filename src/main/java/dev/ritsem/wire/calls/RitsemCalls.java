@@ -65,6 +65,18 @@ public final class RitsemCalls {
   public static final RitsemCall<KeyRead, KeyPage> READ_KEY =
       new RitsemCall<>("ReadKey", 0, AclOperation.READ, KeyRead.class, KeyPage.class);
 
+  /** The topics that can be undeleted, as far as the caller may describe them. */
+  public static final RitsemCall<Empty, DeletedTopicsReport> LIST_DELETED_TOPICS =
+      new RitsemCall<>("ListDeletedTopics", 0, DESCRIBE, Empty.class, DeletedTopicsReport.class);
+
+  /** Undeletes a topic. Whoever may delete it may also undo that. */
+  public static final RitsemCall<TopicById, Undeletion> UNDELETE_TOPIC =
+      new RitsemCall<>("UndeleteTopic", 0, AclOperation.DELETE, TopicById.class, Undeletion.class);
+
+  /** Removes a deleted topic for good. */
+  public static final RitsemCall<TopicById, Empty> PURGE_TOPIC =
+      new RitsemCall<>("PurgeTopic", 0, AclOperation.DELETE, TopicById.class, Empty.class);
+
   /** From a leader to a follower: succeeds if the follower is still in the leader's epoch. */
   public static final RitsemCall<LeaderQuestion, Empty> CONFIRM_LEADER =
       new RitsemCall<>(
@@ -76,6 +88,16 @@ public final class RitsemCalls {
       Objects.requireNonNull(topicId);
     }
   }
+
+  /** The request of {@link #UNDELETE_TOPIC} and {@link #PURGE_TOPIC}. */
+  public record TopicById(TopicId topicId) {
+    public TopicById {
+      Objects.requireNonNull(topicId);
+    }
+  }
+
+  /** The response of {@link #UNDELETE_TOPIC}. */
+  public record Undeletion(String topic, boolean abortsTransactions) {}
 
   /** A message without fields. */
   public record Empty() {}

@@ -401,6 +401,11 @@ public final class SimulatedDisk implements Disk {
         .toList();
   }
 
+  /** All directories, in order. */
+  public synchronized List<Path> directories() {
+    return directories.stream().sorted().toList();
+  }
+
   @Override
   public synchronized DiskFile open(Path file) throws IOException {
     checkOpenable(file);

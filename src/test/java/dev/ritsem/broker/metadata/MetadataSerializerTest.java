@@ -40,6 +40,10 @@ import dev.ritsem.broker.metadata.telemetry.ClientMetricsChanged;
 import dev.ritsem.broker.metadata.token.DelegationTokenEvent.DelegationTokenRemoved;
 import dev.ritsem.broker.metadata.token.DelegationTokenEvent.DelegationTokenSet;
 import dev.ritsem.broker.metadata.token.StoredToken;
+import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.DeletedPartitionsChanged;
+import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicPurged;
+import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicSoftDeleted;
+import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicUndeleted;
 import dev.ritsem.broker.metadata.topic.PartitionRef;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
@@ -183,6 +187,26 @@ class MetadataSerializerTest {
             new TopicDeleted(ID),
             "topic-deleted-1",
             "bf67746f70696349645001020304050607081112131415161718ff"),
+        Arguments.of(
+            new TopicSoftDeleted(ID, "a", 1, 2),
+            "topic-soft-deleted-1",
+            "bf67746f706963496450010203040506070811121314151617186964656c657465644279"
+                + "61616b64656c6574656441744d730169707572676541744d7302ff"),
+        Arguments.of(
+            new TopicUndeleted(ID),
+            "topic-undeleted-1",
+            "bf67746f70696349645001020304050607081112131415161718ff"),
+        Arguments.of(
+            new TopicPurged(ID),
+            "topic-purged-1",
+            "bf67746f70696349645001020304050607081112131415161718ff"),
+        Arguments.of(
+            new DeletedPartitionsChanged(
+                new PartitionsChanged(List.of(new PartitionChange(ID, 3, LEADERLESS)))),
+            "deleted-partitions-changed-1",
+            "bf676368616e676564"
+                + "bf676368616e6765739fbf61745001020304050607081112131415161718616e036172bf"
+                + "61729f01ff61699f01ff616501617002ffffffffff"),
         Arguments.of(
             new PartitionsCreated(ID, 2, List.of(LED)),
             "partitions-created-1",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.ritsem.testing.Patience;
+import dev.ritsem.testing.Purges;
 import dev.ritsem.testkit.StartedNode;
 import dev.ritsem.tool.cli.ToolRun;
 import java.io.File;
@@ -239,6 +240,7 @@ class TieredTopicTest {
         .isEqualTo(keys(RECORDS / 2, RECORDS));
 
     admin.deleteTopics(List.of("orders")).all().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    Purges.ofAllDeletedTopics(node.bootstrapServers());
     waiting().until(() -> files() == 0);
   }
 
@@ -355,6 +357,7 @@ class TieredTopicTest {
     awaitLocalStart(RECORDS - 60);
     Path away = Files.move(storage, directory.resolve("away"));
     admin.deleteTopics(List.of("orders")).all().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    Purges.ofAllDeletedTopics(node.bootstrapServers());
     admin.close();
     node.close();
     Files.move(away, storage);

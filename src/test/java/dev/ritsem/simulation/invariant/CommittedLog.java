@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +57,8 @@ public final class CommittedLog {
   /** The marker that has ended the transaction of a batch, by the batch's base offset. */
   private final Map<Long, StoredBatch> markers = new HashMap<>();
 
-  /** The last decision about each producer's transactions. */
-  private final Map<Long, TransactionEnd> decisions = new HashMap<>();
+  /** The decisions about each producer's transactions, by the epoch of their markers. */
+  private final Map<Long, TreeMap<Short, TransactionEnd>> decisions = new HashMap<>();
 
   /** How many batches retention may have removed, and the size of the others. */
   private int expired;
@@ -72,6 +73,7 @@ public final class CommittedLog {
 
   private long deletionRequestedBefore;
   private @Nullable StoredBatch lostMarker;
+  private int mayAbortBeforeEpoch;
 
   public CommittedLog(TopicIdPartition partition, Cleanup cleanup, Horizons horizons) {
     this.partition = partition;
@@ -158,7 +160,9 @@ public final class CommittedLog {
    * The coordinator has decided a transaction, which is final before any replica has the marker.
    */
   public void decided(TransactionEnd end) {
-    decisions.put(end.producerId(), end);
+    decisions
+        .computeIfAbsent(end.producerId(), id -> new TreeMap<>())
+        .put(end.producerEpoch(), end);
     open.getOrDefault(end.producerId(), List.of()).forEach(this::releaseIfAborted);
   }
 
@@ -168,8 +172,21 @@ public final class CommittedLog {
     return marker != null
         ? Optional.of(marker.kind() == StoredBatch.Kind.COMMIT_MARKER)
         : Optional.ofNullable(decisions.get(batch.producerId()))
-            .filter(end -> end.producerEpoch() > batch.producerEpoch())
-            .map(TransactionEnd::committed);
+            .map(ends -> ends.higherEntry(batch.producerEpoch()))
+            .map(first -> first.getValue().committed());
+  }
+
+  /** Another topic has had the name, and may have received the markers of earlier leader epochs. */
+  public void mayAbortBefore(int leaderEpoch) {
+    mayAbortBeforeEpoch = leaderEpoch;
+  }
+
+  /** Whether the next batch may abort a transaction regardless of its coordinator's decision. */
+  boolean isForcedAbort(StoredBatch marker) {
+    List<StoredBatch> ended = open.get(marker.producerId());
+    return marker.kind() == StoredBatch.Kind.ABORT_MARKER
+        && ended != null
+        && ended.getFirst().leaderEpoch() < mayAbortBeforeEpoch;
   }
 
   public boolean hasOpenTransaction() {

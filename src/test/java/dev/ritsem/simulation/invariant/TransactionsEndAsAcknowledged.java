@@ -32,7 +32,7 @@ public final class TransactionsEndAsAcknowledged implements Invariant {
 
   @Override
   public void committed(CommittedLog log, StoredBatch batch) {
-    if (batch.isMarker()) {
+    if (batch.isMarker() && !log.isForcedAbort(batch)) {
       // A marker has the epoch after that of its transaction.
       transactionEnded(
           new ProducerIdAndEpoch(batch.producerId(), (short) (batch.producerEpoch() - 1)),

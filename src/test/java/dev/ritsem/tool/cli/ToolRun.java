@@ -29,11 +29,23 @@ public record ToolRun(int exitCode, String out, String err) {
     return run("", out, arguments);
   }
 
+  /** A command whose input a person types. */
+  static ToolRun typed(String input, String... arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ToolRun run = run(input, /* isTyped= */ true, out, arguments);
+    return new ToolRun(run.exitCode(), out.toString(StandardCharsets.UTF_8), run.err());
+  }
+
   private static ToolRun run(String input, OutputStream out, String... arguments) {
+    return run(input, /* isTyped= */ false, out, arguments);
+  }
+
+  private static ToolRun run(String input, boolean isTyped, OutputStream out, String... arguments) {
     StringWriter err = new StringWriter();
     int exitCode =
         Ritsem.run(
-            new Console(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out),
+            new Console(
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out, isTyped),
             new PrintWriter(err, true),
             arguments);
     return new ToolRun(exitCode, "", err.toString());

@@ -32,7 +32,6 @@ import dev.ritsem.broker.coordinator.group.type.GroupProtocol;
 import dev.ritsem.broker.coordinator.group.type.GroupRequest;
 import dev.ritsem.broker.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.broker.metadata.image.ClusterImage;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -299,7 +298,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
 
   @Override
   public void topicsChanged(ClusterImage image, long nowMs, StateMachineOutput<GroupEvent> output) {
-    if (expiry.topicsChanged(TopicsImage.of(image))) {
+    if (expiry.topicsChanged(image)) {
       removeOfDeletedTopics(output);
     }
     protocols.forEach(one -> one.topicsChanged(image, nowMs, output));

@@ -15,7 +15,7 @@ import dev.ritsem.broker.coordinator.share.ShareStateRequest.ReadShareState;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.RewriteShareState;
 import dev.ritsem.broker.coordinator.share.ShareStateRequest.WriteShareState;
 import dev.ritsem.broker.metadata.image.ClusterImage;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ public final class ShareStateMachine
   private @Nullable Stored stored;
 
   private @Nullable Unmerged unmerged;
-  private @Nullable TopicsImage topics;
+  private @Nullable ClusterImage topics;
 
   /**
    * The logged state.
@@ -297,7 +297,7 @@ public final class ShareStateMachine
   }
 
   private boolean knowsTopic() {
-    return topics != null && topics.find(key.topicId()) != null;
+    return topics != null && DeletedTopicsImage.findUnpurged(topics, key.topicId()) != null;
   }
 
   @Override
@@ -347,12 +347,12 @@ public final class ShareStateMachine
     // Nothing expires.
   }
 
-  /** The state of a deleted topic is deleted at once, and that of an unknown one after a while. */
+  /** The state of a purged topic is deleted at once, and that of an unknown one after a while. */
   @Override
   public void topicsChanged(
       ClusterImage image, long nowMs, StateMachineOutput<ShareStateEvent> output) {
     boolean knewTopic = knowsTopic();
-    topics = TopicsImage.of(image);
+    topics = image;
     if (knowsTopic()) {
       output.cancel(UNKNOWN_TOPIC_TIMER);
     } else if (knewTopic) {

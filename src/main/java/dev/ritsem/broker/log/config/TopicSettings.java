@@ -185,6 +185,14 @@ public final class TopicSettings {
           .build();
 
   /** A setting of Ritsem only. */
+  public static final TopicSetting<Boolean> DELETION_PROTECTION =
+      TopicSetting.of(Setting.ofBoolean("ritsem.deletion.protection.enable"), false)
+          .documentation(
+              "Whether requests to delete the topic are refused. Its records can still be deleted."
+                  + " Only Ritsem has this setting.")
+          .build();
+
+  /** A setting of Ritsem only. */
   public static final TopicSetting<Long> RECORD_TTL_MS =
       TopicSetting.of(Setting.ofLong("ritsem.record.ttl.ms"), -1L)
           .atLeast(-1L)
@@ -301,6 +309,7 @@ public final class TopicSettings {
           DELAYED_DELIVERY,
           ERASURE_LAG_MS,
           FLUSH_BEFORE_ACK,
+          DELETION_PROTECTION,
           KEY_INDEX,
           KEY_SCHEMA_VALIDATION,
           MANAGED_BY,

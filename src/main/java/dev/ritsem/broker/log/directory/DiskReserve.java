@@ -48,17 +48,25 @@ public final class DiskReserve {
 
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
   private volatile long quarterBytes;
+  private volatile long nearlyFullBytes;
 
   /** Sets the result of a measurement. */
   public void measured(Disk.Space space, Settings settings) {
     long configured = settings.get(RESERVE_BYTES);
-    long reserve =
-        configured >= 0
-            ? configured
-            : Math.min(DEFAULT_BYTES_MAX, space.totalBytes() / DEFAULT_PART_OF_DISK);
+    long usual = Math.min(DEFAULT_BYTES_MAX, space.totalBytes() / DEFAULT_PART_OF_DISK);
+    long reserve = configured >= 0 ? configured : usual;
+    nearlyFullBytes = Math.min(reserve, Long.MAX_VALUE - usual) + usual;
     quarterBytes = reserve / Writer.PRODUCER.quarters;
     // Some file systems report no size.
     freeBytes.set(space.totalBytes() > 0 ? space.usableBytes() : Long.MAX_VALUE);
+  }
+
+  /**
+   * How much must be freed so that the disk is not nearly full: producers should have a default
+   * reserve left before they are refused. Not positive if there is enough.
+   */
+  public long missingBytes() {
+    return nearlyFullBytes - freeBytes.get();
   }
 
   /** Whether a writer may write at all. */

@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
  *  topic-0.4fe3…-delete/              deleted partitions whose files remain for a while
  *  topic-0.4fe3…-future/              incomplete copies of partitions that move here
  *  topic-0.4fe3…-stray/               partitions that the metadata do not know: {@link StrayPartitions}
+ *  topic-0.4fe3…-trash/               partitions that can be undeleted: {@link TrashedPartitions}
  * </pre>
  *
  * <p>All methods may be called from any thread, and may block.
@@ -99,6 +100,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   private final PendingDeletions pendingDeletions = new PendingDeletions(PENDING_DELETIONS_MAX);
   private final StrayPartitions strays;
+  private final TrashedPartitions trash;
   private final AbandonedCopies abandonedCopies;
   private final ClosedLogs closedLogs;
 
@@ -117,10 +119,11 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     this.cleanShutdown = mark.exists();
     this.closedLogs = ClosedLogs.take(disk, path, cleanShutdown);
     this.strays = new StrayPartitions(disk, path, clock);
+    this.trash = new TrashedPartitions(disk, path, strays);
     this.abandonedCopies = new AbandonedCopies(disk, path, strays);
     findPendingDeletions();
     Set<TopicPartition> present = partitionNames();
-    this.hadPartitions = !present.isEmpty();
+    this.hadPartitions = !present.isEmpty() || !trash.all().isEmpty();
     this.checkpoints = new Checkpoints(disk, path, cleanShutdown, present);
     this.previousBrokerEpoch =
         cleanShutdown && !closedLogs.haveChanged() && !checkpoints.hasLostAny()
@@ -276,6 +279,36 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private void forget(TopicPartition partition, Path renamed, long fileDeleteDelayMs) {
     pendingDeletions.add(renamed, Clock.later(clock.nowMs(), fileDeleteDelayMs));
     checkpoints.forget(partition);
+  }
+
+  /** The partitions of topics that can be undeleted. */
+  public TrashedPartitions trash() {
+    return trash;
+  }
+
+  /** The state of a log that this process has not opened, for {@link #moveToTrash}. */
+  public OpenState stateOfUnopened(TopicIdPartition id) {
+    ClosedLog closed = takeClosed(id);
+    OpenState last = checkpoints.of(id.topicPartition());
+    return closed != null
+        ? closed.openState()
+        : new OpenState(
+            false,
+            last.recoveryPoint(),
+            checkpoints.checkedLogStartOffset(id.topicPartition()),
+            last.highWatermark());
+  }
+
+  /** Frees the name of a closed log whose topic can be undeleted. */
+  public void moveToTrash(TopicIdPartition id, OpenState state) {
+    trash.put(id, pathOf(id.topicPartition()), state);
+    checkpoints.forget(id.topicPartition());
+  }
+
+  /** Undoes {@link #moveToTrash}. Returns the log's state; null if it is not in the trash. */
+  public @Nullable OpenState takeFromTrash(TopicIdPartition id) {
+    prepare(id.topicPartition());
+    return trash.takeOut(id, pathOf(id.topicPartition()));
   }
 
   /**

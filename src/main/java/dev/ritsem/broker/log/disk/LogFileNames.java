@@ -48,6 +48,9 @@ public final class LogFileNames {
   /** Suffix of the directory of a stray partition. */
   public static final String STRAY_DIRECTORY = "-stray";
 
+  /** Suffix of the directory of a partition whose topic can be undeleted. */
+  public static final String TRASH_DIRECTORY = "-trash";
+
   /** Maximum length of a file name in bytes. Topic names are ASCII. */
   private static final int NAME_BYTES_MAX = 255;
 
@@ -96,6 +99,15 @@ public final class LogFileNames {
    */
   public static String strayDirectory(TopicIdPartition id, String time) {
     return directory(id, time, STRAY_DIRECTORY);
+  }
+
+  /**
+   * The name of the directory of a partition whose topic can be undeleted.
+   *
+   * @param state of its log, beginning with a dot
+   */
+  public static String trashDirectory(TopicIdPartition id, String state) {
+    return directory(id, state, TRASH_DIRECTORY);
   }
 
   private static String directory(TopicIdPartition id, String distinction, String ending) {

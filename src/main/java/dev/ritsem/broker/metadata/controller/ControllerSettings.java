@@ -2,6 +2,7 @@ package dev.ritsem.broker.metadata.controller;
 
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.limit.MemoryArea;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,6 +12,8 @@ import java.util.stream.Stream;
  * @param defaultPartitions partitions of a topic that is created without a partition count
  * @param defaultReplicationFactor replicas of a topic that is created without a replication factor
  * @param topicDeletionEnabled whether topics can be deleted
+ * @param deletedTopicRetentionMs how long a deleted topic can be undeleted
+ * @param deletedTopicsBytesMax the limit for the metadata of all deleted topics
  * @param snapshotEveryEvents number of events between snapshots
  * @param elections settings of automatic leader elections
  */
@@ -18,8 +21,15 @@ public record ControllerSettings(
     int defaultPartitions,
     int defaultReplicationFactor,
     boolean topicDeletionEnabled,
+    long deletedTopicRetentionMs,
+    long deletedTopicsBytesMax,
     int snapshotEveryEvents,
     ElectionSettings elections) {
+  // The metadata of deleted topics may take this part of the memory budget, within these bounds.
+  private static final int DELETED_TOPICS_PART = 100;
+  private static final long DELETED_TOPICS_BYTES_MIN = 2L << 20;
+  private static final long DELETED_TOPICS_BYTES_MAX = 8L << 20;
+
   public static final Setting<Integer> NUM_PARTITIONS =
       Setting.ofInt("num.partitions", 1)
           .atLeast(1)
@@ -35,6 +45,15 @@ public record ControllerSettings(
   public static final Setting<Boolean> DELETE_TOPIC_ENABLE =
       Setting.ofBoolean("delete.topic.enable", true)
           .documentation("Whether topics can be deleted.")
+          .build();
+
+  public static final Setting<Long> DELETED_TOPIC_RETENTION_MS =
+      Setting.ofLong("ritsem.deleted.topic.retention.ms", 86_400_000L)
+          .atLeast(0L)
+          .documentation(
+              "How long a deleted topic can be undeleted; 0 removes its data at once. It is purged"
+                  + " earlier if a disk is nearly full. The controller's value at the time of the"
+                  + " deletion applies, so set it on all nodes.")
           .build();
 
   public static final Setting<Integer> SNAPSHOT_EVERY_EVENTS =
@@ -68,6 +87,7 @@ public record ControllerSettings(
                   NUM_PARTITIONS,
                   DEFAULT_REPLICATION_FACTOR,
                   DELETE_TOPIC_ENABLE,
+                  DELETED_TOPIC_RETENTION_MS,
                   SNAPSHOT_EVERY_EVENTS,
                   QUOTA_WINDOW_NUM,
                   QUOTA_WINDOW_SIZE_SECONDS),
@@ -79,6 +99,11 @@ public record ControllerSettings(
         settings.get(NUM_PARTITIONS),
         settings.get(DEFAULT_REPLICATION_FACTOR),
         settings.get(DELETE_TOPIC_ENABLE),
+        settings.get(DELETED_TOPIC_RETENTION_MS),
+        Math.clamp(
+            MemoryArea.ACCOUNTS.bytes(settings) / DELETED_TOPICS_PART,
+            DELETED_TOPICS_BYTES_MIN,
+            DELETED_TOPICS_BYTES_MAX),
         settings.get(SNAPSHOT_EVERY_EVENTS),
         ElectionSettings.of(settings));
   }

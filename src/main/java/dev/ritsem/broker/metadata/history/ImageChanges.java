@@ -18,6 +18,8 @@ import dev.ritsem.broker.metadata.quorum.Voter;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
 import dev.ritsem.broker.metadata.quota.ClientQuotasImage;
 import dev.ritsem.broker.metadata.quota.QuotaEntity;
+import dev.ritsem.broker.metadata.topic.DeletedTopicEvent;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent;
 import dev.ritsem.broker.metadata.topic.TopicImage;
@@ -81,10 +83,8 @@ public final class ImageChanges {
       ClusterImage before, ClusterImage image, long nowMs, DynamicBrokerSettings settings) {
     ImageChanges found = new ImageChanges(image.version(), nowMs, null, List.of(), settings);
     found.compare(before, image);
-    TopicsImage topicsBefore = TopicsImage.of(before);
-    TopicsImage topics = TopicsImage.of(image);
-    if (topicsBefore != topics) {
-      found.topics(topicsBefore, topics);
+    if (TopicsImage.of(before) != TopicsImage.of(image)) {
+      found.topics(before, image);
     }
     found.addDamage();
     return List.copyOf(found.changes);
@@ -108,6 +108,10 @@ public final class ImageChanges {
         topics.add(created.topic().id());
       } else if (event instanceof TopicEvent.TopicDeleted deleted) {
         topics.add(deleted.topicId());
+      } else if (event instanceof DeletedTopicEvent.TopicSoftDeleted deleted) {
+        topics.add(deleted.topicId());
+      } else if (event instanceof DeletedTopicEvent.TopicUndeleted undeleted) {
+        topics.add(undeleted.topicId());
       } else if (event instanceof TopicEvent.PartitionsCreated grown) {
         topics.add(grown.topicId());
       } else if (event instanceof TopicEvent.TopicConfigsChanged changed) {
@@ -117,8 +121,7 @@ public final class ImageChanges {
       }
     }
     for (TopicId id : topics) {
-      found.topic(
-          TopicsImage.of(before).find(id), TopicsImage.of(image).find(id), new LeaderMoves());
+      found.topic(before, TopicsImage.of(image).find(id), id, new LeaderMoves());
     }
     found.addDamage();
     return List.copyOf(found.changes);
@@ -160,6 +163,7 @@ public final class ImageChanges {
       add("node", "node " + image.controllerId(), "became the controller");
     }
     brokers(BrokersImage.of(before), BrokersImage.of(image));
+    purges(before, image);
     voters(before.get(VotersImage.PART).voters(), image.get(VotersImage.PART).voters());
     brokerConfigs(before.get(BrokerConfigsImage.PART), image.get(BrokerConfigsImage.PART));
     access("ACLs", before.get(AclsImage.PART).acls(), image.get(AclsImage.PART).acls());
@@ -213,23 +217,36 @@ public final class ImageChanges {
     }
   }
 
-  private void topics(TopicsImage before, TopicsImage after) {
+  private void purges(ClusterImage before, ClusterImage after) {
+    if (DeletedTopicsImage.of(before) != DeletedTopicsImage.of(after)) {
+      DeletedTopicsImage.of(before).all().stream()
+          .filter(topic -> DeletedTopicsImage.findUnpurged(after, topic.id()) == null)
+          .forEach(topic -> add("topic", topic.name(), "purged"));
+    }
+  }
+
+  private void topics(ClusterImage before, ClusterImage image) {
+    TopicsImage after = TopicsImage.of(image);
     LeaderMoves moved = new LeaderMoves();
     for (TopicImage topic : after.all()) {
-      topic(before.find(topic.id()), topic, moved);
+      topic(before, topic, topic.id(), moved);
     }
-    before.all().stream()
+    TopicsImage.of(before).all().stream()
         .filter(topic -> after.find(topic.id()) == null)
-        .forEach(topic -> topic(topic, null, moved));
+        .forEach(topic -> topic(before, null, topic.id(), moved));
     moved.describe((partitions, text) -> add(RecordedChange.LEADER, partitions, text));
   }
 
-  private void topic(@Nullable TopicImage old, @Nullable TopicImage topic, LeaderMoves moved) {
+  private void topic(
+      ClusterImage before, @Nullable TopicImage topic, TopicId id, LeaderMoves moved) {
+    TopicImage old = TopicsImage.of(before).find(id);
     if (old == topic) {
       return;
     }
     if (topic == null) {
       add("topic", Objects.requireNonNull(old).name(), "deleted");
+    } else if (DeletedTopicsImage.of(before).contains(id)) {
+      add("topic", topic.name(), "undeleted");
     } else if (old == null) {
       add(
           "topic",

@@ -2,6 +2,7 @@ package dev.ritsem.broker.metadata.topic;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.log.config.TopicSetting;
@@ -13,6 +14,7 @@ import dev.ritsem.broker.metadata.controller.ControllerResult;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -90,6 +92,27 @@ final class LeaderElection {
             before.hasReplica(broker)
                 ? next(image, topic, before).withLossOn(broker, loss).decide()
                 : Optional.empty());
+  }
+
+  /** The same for deleted topics, to which all brokers are down. */
+  List<PartitionChange> afterLossInDeleted(ClusterImage image, BrokerId broker, RecordLoss loss) {
+    ClusterImage allDown = image.with(BrokersImage.PART, BrokersImage.PART.empty());
+    return changes(
+        DeletedTopicsImage.of(image).all().stream().map(DeletedTopic::topic).toList(),
+        (topic, before) ->
+            before.hasReplica(broker)
+                ? new NextPartitionRegistration(
+                        allDown, before, minInSyncReplicas(image, topic), racks(image, topic))
+                    .withLossOn(broker, loss)
+                    .decide()
+                : Optional.empty());
+  }
+
+  /** Returns the elections for a topic that the image has just got back. */
+  List<PartitionChange> afterUndelete(ClusterImage image, TopicId id) {
+    return changes(
+        List.of(TopicsImage.of(image).require(id)),
+        (topic, before) -> next(image, topic, before).decide());
   }
 
   /**
@@ -348,8 +371,14 @@ final class LeaderElection {
   private static List<PartitionChange> changes(
       ClusterImage image,
       BiFunction<TopicImage, PartitionRegistration, Optional<PartitionRegistration>> next) {
+    return changes(TopicsImage.of(image).all(), next);
+  }
+
+  private static List<PartitionChange> changes(
+      Collection<TopicImage> topics,
+      BiFunction<TopicImage, PartitionRegistration, Optional<PartitionRegistration>> next) {
     List<PartitionChange> changes = new ArrayList<>();
-    for (TopicImage topic : TopicsImage.of(image).all()) {
+    for (TopicImage topic : topics) {
       List<PartitionRegistration> partitions = topic.partitions();
       for (int partition = 0; partition < partitions.size(); partition++) {
         int number = partition;

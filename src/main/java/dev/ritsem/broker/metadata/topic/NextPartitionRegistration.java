@@ -278,7 +278,8 @@ final class NextPartitionRegistration {
         electedUncleanly ? before.leaderEpoch() + 1 : before.recovery().uncleanEpoch(),
         deletedBefore,
         lost,
-        difference == null ? null : difference.among(replicas));
+        difference == null ? null : difference.among(replicas),
+        before.recovery().deletion());
   }
 
   /**

@@ -5,10 +5,12 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.DeletedPartitionsChanged;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsChanged;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /** Shared steps of requests about partitions: lookup, and events for changes. */
 final class PartitionChanges {
@@ -19,12 +21,16 @@ final class PartitionChanges {
 
   /** Creates events for any number of changes, each of limited size. */
   static List<MetadataEvent> events(List<PartitionChange> changes) {
-    List<MetadataEvent> events = new ArrayList<>();
-    for (int from = 0; from < changes.size(); from += IN_EVENT_MAX) {
-      int to = Math.min(changes.size(), from + IN_EVENT_MAX);
-      events.add(new PartitionsChanged(changes.subList(from, to)));
-    }
-    return events;
+    return inSlices(changes).map(MetadataEvent.class::cast).toList();
+  }
+
+  /** The same for the partitions of deleted topics. */
+  static List<MetadataEvent> eventsOfDeleted(List<PartitionChange> changes) {
+    return inSlices(changes).<MetadataEvent>map(DeletedPartitionsChanged::new).toList();
+  }
+
+  private static Stream<PartitionsChanged> inSlices(List<PartitionChange> changes) {
+    return changes.stream().gather(Gatherers.windowFixed(IN_EVENT_MAX)).map(PartitionsChanged::new);
   }
 
   /**

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the controller knows about a partition's logs after crashes and disk faults: the part of a
- * {@link PartitionRegistration} that is empty in a healthy cluster.
+ * What the controller knows about a partition's logs after crashes, disk faults and deletions: the
+ * part of a {@link PartitionRegistration} that is empty in a healthy cluster.
  *
  * @param candidates replicas that had all committed records before they crashed or lost some, the
  *     most recent first; Kafka's last known ELR (KIP-966). An election compares at least their logs
@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param lost offsets that a replica once had, and that none had at the last comparison; until an
  *     operator accepts the loss. New records use these offsets again
  * @param difference replicas whose records differ from those of the others; null if none is known
+ * @param deletion null unless the topic has ever been deleted
  */
 public record PartitionRecovery(
     @Stored(value = "c", omittedIfEmpty = true) List<BrokerId> candidates,
@@ -34,10 +35,11 @@ public record PartitionRecovery(
     @Stored(value = "u", omittedIfEmpty = true) int uncleanEpoch,
     @Stored(value = "s", omittedIfEmpty = true) long deletedBefore,
     @Stored("l") @Nullable OffsetRange lost,
-    @Stored("d") @Nullable ContentDifference difference) {
+    @Stored("d") @Nullable ContentDifference difference,
+    @Stored("t") @Nullable PartitionDeletion deletion) {
 
   public static final PartitionRecovery NONE =
-      new PartitionRecovery(List.of(), 0, false, List.of(), 0, 0, null, null);
+      new PartitionRecovery(List.of(), 0, false, List.of(), 0, 0, null, null, null);
 
   private static final int STORED_BYTES_MAX = 69;
 
@@ -84,8 +86,22 @@ public record PartitionRecovery(
                 !report.lossAccepted() && (report.isDamaged() || report.diverged() != null));
   }
 
+  PartitionRecovery with(PartitionDeletion next) {
+    return new PartitionRecovery(
+        candidates,
+        emptied,
+        comparing,
+        reports,
+        uncleanEpoch,
+        deletedBefore,
+        lost,
+        difference,
+        next);
+  }
+
   long storedBytesMax() {
     return STORED_BYTES_MAX
+        + (deletion == null ? 0 : deletion.storedBytesMax())
         + (difference == null ? 0 : difference.storedBytesMax())
         + (long) CborFields.NUMBER_BYTES_MAX * candidates.size()
         + reports.stream().mapToLong(LogReport::storedBytesMax).sum();

@@ -2,11 +2,13 @@ package dev.ritsem.broker.metadata.topic;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.TransactionEnd;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.CborFields;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.Stored;
+import dev.ritsem.broker.metadata.topic.PartitionDeletion.MissedMarker;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -220,6 +222,37 @@ public record PartitionRegistration(
             leaderEpoch,
             partitionEpoch,
             offlineReplicas);
+  }
+
+  /** The registration when its topic is deleted. Brokers report their offline replicas anew. */
+  PartitionRegistration deleted() {
+    return next(isr, null).with(eligibleLeaders, recovery().with(deletion()), List.of());
+  }
+
+  /** What remains to be done about the deletions of its topic. */
+  public PartitionDeletion deletion() {
+    return Objects.requireNonNullElse(recovery().deletion(), PartitionDeletion.SETTLED);
+  }
+
+  /** The next registration, which differs only in its {@link #deletion}. */
+  PartitionRegistration next(PartitionDeletion next) {
+    return next(isr, leader).with(eligibleLeaders, recovery().with(next), offlineReplicas);
+  }
+
+  /** Whether a deleted partition neither has a marker, nor has given up on its transaction. */
+  boolean misses(TransactionEnd marker) {
+    return !abortsTransactions()
+        && !deletion().markers().contains(MissedMarker.of(marker, leaderEpoch));
+  }
+
+  /** Whether a deleted partition has given up on the markers that it has not recorded. */
+  boolean abortsTransactions() {
+    return deletion().abortsBeforeEpoch() == leaderEpoch;
+  }
+
+  /** The next registration of a deleted partition that gives up on them. */
+  PartitionRegistration abortingTransactions() {
+    return next(new PartitionDeletion(deletion().markers(), leaderEpoch));
   }
 
   /** What is known about suspect logs, and about an election that compares logs. */

@@ -1,8 +1,8 @@
 package dev.ritsem.broker.metadata.topic;
 
 import dev.ritsem.base.BrokerId;
-import dev.ritsem.base.IdSource;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.metadata.broker.BrokerControl;
 import dev.ritsem.broker.metadata.broker.BrokerPartitionChanges;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
@@ -33,7 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 
 /** The controller's decisions about topics and partitions. */
 public final class TopicControl implements SubjectControl, BrokerPartitionChanges {
@@ -52,6 +51,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   private final MutationQuotas mutations;
   private final TopicCreation creation;
   private final TopicDeletion deletion;
+  private final DeletedTopicControl deleted;
   private final PartitionCreation partitionCreation;
   private final TopicConfigChanges configChanges;
   private final LeaderElection election;
@@ -59,22 +59,23 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   private final Reassignments reassignments;
 
   /**
-   * @param random chooses among equally suitable brokers
+   * @param sources of ids, of the time of deletions, and of the choice among equally suitable
+   *     brokers
    */
   public TopicControl(
       ControllerSettings settings,
       TopicConfigRules configRules,
-      IdSource ids,
-      RandomGenerator random,
+      ClockAndRandomness sources,
       MutationQuotas mutations) {
-    PartitionPlanner planner = new PartitionPlanner(new ReplicaPlacement(random));
+    PartitionPlanner planner = new PartitionPlanner(new ReplicaPlacement(sources.random()));
     this.settings = settings;
     this.mutations = mutations;
-    this.creation = new TopicCreation(settings, configRules, planner, ids);
-    this.deletion = new TopicDeletion(settings);
+    this.creation = new TopicCreation(settings, configRules, planner, sources.ids());
     this.partitionCreation = new PartitionCreation(configRules, planner);
     this.configChanges = new TopicConfigChanges(configRules);
     this.election = new LeaderElection(configRules, settings.elections().imbalancePercentage());
+    this.deleted = new DeletedTopicControl(settings, election, sources.clock());
+    this.deletion = new TopicDeletion(settings, deleted);
     this.isrChanges = new IsrChanges(election);
     this.reassignments = new Reassignments(election);
   }
@@ -94,7 +95,8 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
         (image, request) ->
             charged(
                 mutations.chargeTo(image, request.client()),
-                charge -> deletion.delete(image, request.topics(), charge)));
+                charge -> deletion.delete(image, request.topics(), request.account(), charge)));
+    deleted.register(decisions);
     decisions.on(
         CreatePartitions.class,
         (image, request) ->
@@ -108,7 +110,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
         (image, request) ->
             ControllerResult.unchanged(
                 request.topics().stream()
-                    .filter(id -> TopicImage.isTiered(TopicsImage.of(image).find(id)))
+                    .filter(id -> TopicImage.isTiered(DeletedTopicsImage.findUnpurged(image, id)))
                     .toList()));
     decisions.on(AlterTopicConfigs.class, this::alterConfigs);
     decisions.on(AlterPartitions.class, this::alterPartitions);
@@ -221,6 +223,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
         new Periodic(
             ELECT_LEADERLESS, settings.elections().leaderlessInterval(), this::electLeaderless));
     periodic.add(new Periodic(FOLLOW_MIN_ISR, FOLLOW_MIN_ISR_INTERVAL, this::followMinIsr));
+    periodic.add(deleted.purgeExpired());
     return periodic;
   }
 
@@ -240,9 +243,14 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
 
   @Override
   public List<MetadataEvent> afterLossOn(ClusterImage image, BrokerId broker, RecordLoss loss) {
-    return loss == RecordLoss.NONE
-        ? afterChangeOf(image, Set.of(broker))
-        : PartitionChanges.events(election.afterLossOn(image, broker, loss));
+    if (loss == RecordLoss.NONE) {
+      return afterChangeOf(image, Set.of(broker));
+    }
+    List<MetadataEvent> events =
+        new ArrayList<>(PartitionChanges.events(election.afterLossOn(image, broker, loss)));
+    events.addAll(
+        PartitionChanges.eventsOfDeleted(election.afterLossInDeleted(image, broker, loss)));
+    return events;
   }
 
   @Override

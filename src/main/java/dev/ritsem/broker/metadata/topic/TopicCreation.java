@@ -253,7 +253,7 @@ final class TopicCreation {
 
   private TopicId newId(ClusterImage image) {
     TopicId id = ids.nextTopicId();
-    while (TopicsImage.of(image).find(id) != null) {
+    while (DeletedTopicsImage.findUnpurged(image, id) != null) {
       id = ids.nextTopicId();
     }
     return id;

@@ -12,7 +12,6 @@ import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.quota.MutationQuotas.Charge;
-import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,13 +27,15 @@ final class TopicDeletion {
   private static final String REMOTE_STORAGE = TopicSettings.REMOTE_STORAGE_ENABLE.name();
 
   private final ControllerSettings settings;
+  private final DeletedTopicControl deleted;
 
-  TopicDeletion(ControllerSettings settings) {
+  TopicDeletion(ControllerSettings settings, DeletedTopicControl deleted) {
     this.settings = settings;
+    this.deleted = deleted;
   }
 
   ControllerResult<List<TopicResult>> delete(
-      ClusterImage image, List<TopicRef> topics, Charge charge) {
+      ClusterImage image, List<TopicRef> topics, String account, Charge charge) {
     if (!settings.topicDeletionEnabled()) {
       throw new WireException(ErrorCode.TOPIC_DELETION_DISABLED, "Topic deletion is disabled.");
     }
@@ -50,10 +51,11 @@ final class TopicDeletion {
       }
       try {
         TopicImage topic = request.resolve(ref);
+        checkUnprotected(topic);
         checkNoSegmentsAreLost(image, topic);
         SchemasTopic.checkDeletion(topic);
         charge.partitions(topic.partitions().size());
-        events.add(new TopicDeleted(topic.id()));
+        events.add(deleted.deletionOf(topic, account));
         results.add(
             TopicResult.success(
                 topic.name(),
@@ -67,19 +69,29 @@ final class TopicDeletion {
       }
     }
     RequestLimits.checkEvents(events);
+    events.addAll(deleted.makeRoom(image, image.applyAll(events)));
     return new ControllerResult<>(events, results);
+  }
+
+  private static void checkUnprotected(TopicImage topic) {
+    if (topic.own(TopicSettings.DELETION_PROTECTION)) {
+      throw new WireException(
+          ErrorCode.POLICY_VIOLATION,
+          "Topic %s is protected from deletion. To delete it, first set %s=false."
+              .formatted(topic.name(), TopicSettings.DELETION_PROTECTION.name()));
+    }
   }
 
   /** Only this topic knows where the segments in the remote storage are. */
   private static void checkNoSegmentsAreLost(ClusterImage image, TopicImage topic) {
     if (topic.name().equals(SystemTopics.REMOTE_LOG_METADATA)) {
-      TopicsImage.of(image).all().stream()
+      DeletedTopicsImage.allUnpurged(image)
           .filter(TopicImage::isTiered)
           .findFirst()
           .ifPresent(tiered -> {
             throw new WireException(
                 ErrorCode.INVALID_REQUEST,
-                "Deleting %s would lose the tiered records of topic %s; delete the topics with %s=true first."
+                "Deleting %s would lose the tiered records of topic %s; delete and purge the topics with %s=true first."
                     .formatted(topic.name(), tiered.name(), REMOTE_STORAGE));
           });
     }

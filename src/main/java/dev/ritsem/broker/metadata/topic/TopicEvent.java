@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** A change of topics or partitions. */
 public interface TopicEvent extends MetadataEvent {
@@ -49,9 +50,14 @@ public interface TopicEvent extends MetadataEvent {
     public TopicsImage applyTo(TopicsImage topics) {
       return topics.plus(topic);
     }
+
+    @Override
+    public ClusterImage applyTo(ClusterImage image) {
+      return DeletedTopicsImage.afterUseOf(topic.name(), TopicEvent.super.applyTo(image));
+    }
   }
 
-  /** A topic was deleted, with its partitions and configs. Its id is never reused. */
+  /** A topic was deleted and purged at once. Its id is never reused. */
   record TopicDeleted(TopicId topicId) implements TopicEvent {
     @Override
     public TopicsImage applyTo(TopicsImage topics) {
@@ -107,18 +113,23 @@ public interface TopicEvent extends MetadataEvent {
 
     @Override
     public TopicsImage applyTo(TopicsImage topics) {
+      return topics.put(topics(topics::require));
+    }
+
+    /** The new versions of the topics that change. */
+    Map<TopicId, TopicImage> topics(Function<TopicId, TopicImage> before) {
       Map<TopicId, List<PartitionRegistration>> changed = new HashMap<>();
       for (PartitionChange change : changes) {
         List<PartitionRegistration> partitions =
             changed.computeIfAbsent(
-                change.topicId(), id -> new ArrayList<>(topics.require(id).partitions()));
+                change.topicId(), id -> new ArrayList<>(before.apply(id).partitions()));
         requireFollows(partitions, change);
         partitions.set(change.partition(), change.registration());
       }
       Map<TopicId, TopicImage> next = new HashMap<>();
       changed.forEach(
-          (id, partitions) -> next.put(id, topics.require(id).withPartitions(partitions)));
-      return topics.put(next);
+          (id, partitions) -> next.put(id, before.apply(id).withPartitions(partitions)));
+      return next;
     }
 
     private static void requireFollows(

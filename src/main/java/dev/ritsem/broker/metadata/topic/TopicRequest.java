@@ -3,6 +3,7 @@ package dev.ritsem.broker.metadata.topic;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
@@ -33,9 +34,17 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
     }
   }
 
-  /** Deletes topics, each by its name or by its id. */
-  record DeleteTopics(List<TopicRef> topics, @Nullable MutationClient client)
+  /**
+   * Deletes topics, each by its name or by its id.
+   *
+   * @param account of the user; see {@link DeletedTopic#deletedBy}
+   */
+  record DeleteTopics(List<TopicRef> topics, @Nullable MutationClient client, String account)
       implements TopicRequest<List<TopicResult>> {
+    public DeleteTopics(List<TopicRef> topics, @Nullable MutationClient client) {
+      this(topics, client, MemoryBudget.NODE);
+    }
+
     @Override
     public void checkSize() {
       RequestLimits.checkEntries(topics);

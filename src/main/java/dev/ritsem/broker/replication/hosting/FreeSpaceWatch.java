@@ -3,6 +3,7 @@ package dev.ritsem.broker.replication.hosting;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.disk.Disk;
+import dev.ritsem.broker.log.disk.LogIoException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -18,13 +19,16 @@ final class FreeSpaceWatch {
   private final ReplicaDirectory directory;
   private final Disk disk;
   private final Supplier<Settings> settings;
+  private final TrashSpace trash;
 
   /** A disk that hangs must not take one thread after the other. */
   private final AtomicBoolean isMeasuring = new AtomicBoolean();
 
   private volatile boolean wasFull;
 
-  FreeSpaceWatch(ReplicaDirectory directory, Disk disk, Supplier<Settings> settings) {
+  FreeSpaceWatch(
+      ReplicaDirectory directory, Disk disk, Supplier<Settings> settings, TrashSpace trash) {
+    this.trash = trash;
     this.directory = directory;
     this.disk = disk;
     this.settings = settings;
@@ -48,13 +52,24 @@ final class FreeSpaceWatch {
   /** Blocks. */
   void measure() {
     try {
-      directory.reserve().measured(disk.space(path()), settings.get());
-      report(!directory.reserve().admits(DiskReserve.Writer.PRODUCER));
-    } catch (IOException e) {
+      if (measureMissingBytes() > 0) {
+        trash.free(this::measureMissingBytes);
+      }
+    } catch (LogIoException e) {
       logger.debug("Cannot measure the free space of {}", path(), e);
     } finally {
       isMeasuring.set(false);
     }
+  }
+
+  private long measureMissingBytes() {
+    try {
+      directory.reserve().measured(disk.space(path()), settings.get());
+    } catch (IOException e) {
+      throw new LogIoException("measure", path(), e);
+    }
+    report(!directory.reserve().admits(DiskReserve.Writer.PRODUCER));
+    return directory.reserve().missingBytes();
   }
 
   private void report(boolean isFull) {

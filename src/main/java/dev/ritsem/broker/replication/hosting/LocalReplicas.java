@@ -96,7 +96,12 @@ public final class LocalReplicas implements Replicas {
     this.anyDirectory = newShare(parts);
     this.space =
         directories.stream()
-            .map(one -> new FreeSpaceWatch(one, parts.disk(), parts.settings()))
+            .map(one ->
+                new FreeSpaceWatch(
+                    one,
+                    parts.disk(),
+                    parts.settings(),
+                    new TrashSpace(one, images::current, parts.controller())))
             .toList();
     space.forEach(FreeSpaceWatch::measure);
     this.registry = registry;

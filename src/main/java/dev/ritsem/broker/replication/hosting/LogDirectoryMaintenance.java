@@ -234,7 +234,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       }
       case CLOSE ->
           directory.close(
-              directory.checkpointed(here),
+              here,
               last != null && areAllClosed(here, last.closedCleanly()),
               parts.brokerEpoch().getAsLong());
       case HIGH_WATERMARKS -> write(Checkpoint.HIGH_WATERMARKS, here);

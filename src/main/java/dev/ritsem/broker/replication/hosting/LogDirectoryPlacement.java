@@ -6,6 +6,7 @@ import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.log.directory.PartitionDirectory;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -15,9 +16,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,12 +93,24 @@ final class LogDirectoryPlacement {
     return chosen;
   }
 
+  /** Whether a replica has been given another directory than this one. */
+  boolean isElsewhere(TopicIdPartition id, ReplicaDirectory directory) {
+    return placed.getOrDefault(id, directory) != directory;
+  }
+
   private ReplicaDirectory choose(TopicIdPartition id) {
     List<ReplicaDirectory> holders = directories.stream().filter(one -> one.holds(id)).toList();
     List<ReplicaDirectory> naming = holders.stream().filter(one -> one.namesTopicOf(id)).toList();
     naming.stream().skip(1).forEach(other -> naming.get(0).markDuplicate(id, other));
-    if (!holders.isEmpty()) {
-      return (naming.isEmpty() ? holders : naming).get(0);
+    Optional<ReplicaDirectory> withFiles =
+        Stream.of(
+                naming.stream(),
+                directories.stream().filter(one -> one.trash().contains(id)),
+                holders.stream())
+            .flatMap(candidates -> candidates)
+            .findFirst();
+    if (withFiles.isPresent()) {
+      return withFiles.get();
     }
     for (ReplicaDirectory directory : directories) {
       // Opening the replica there sets the files of a deleted topic aside.
@@ -156,6 +171,7 @@ final class LogDirectoryPlacement {
     return isOf(image)
         ? directory.found().stream()
             .filter(found -> found.topicId().isPresent() && !hasReplica(found, image))
+            .filter(found -> !DeletedTopicsImage.of(image).contains(found.topicId().get().id()))
             .toList()
         : List.of();
   }
@@ -165,16 +181,19 @@ final class LogDirectoryPlacement {
    * metadata, not deleted topics.
    */
   boolean isOf(ClusterImage image) {
-    return TopicsImage.of(image).size() > 0
+    return DeletedTopicsImage.allUnpurged(image).findAny().isPresent()
         && directories.stream().allMatch(one -> one.clusterId().equals(image.clusterId()));
   }
 
   /** The topic ids that the files name. */
   Set<TopicId> foundTopics() {
     return directories.stream()
-        .flatMap(directory -> directory.found().stream())
-        .flatMap(found -> found.topicId().stream())
-        .map(stored -> stored.id())
+        .flatMap(directory ->
+            Stream.concat(
+                directory.found().stream()
+                    .flatMap(found -> found.topicId().stream())
+                    .map(stored -> stored.id()),
+                directory.trash().all().stream().map(TopicIdPartition::topicId)))
         .collect(Collectors.toUnmodifiableSet());
   }
 

@@ -13,6 +13,7 @@ import dev.ritsem.broker.log.directory.PartitionDirectory;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -49,6 +50,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   private final IdleReplicas idle;
   private final SelfHealing healing;
   private final LocalReplicaChanges changes;
+  private final TrashedReplicas trash;
 
   /** One small request changes the configuration of thousands of running replicas. */
   private final WakingReplicas reconfiguring;
@@ -99,6 +101,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     this.offline = offline;
     this.directoryChanges = directoryChanges;
     this.reopenings = reopenings;
+    this.trash = new TrashedReplicas(parts.self(), parts.placement());
     this.changes =
         new LocalReplicaChanges(parts.self(), parts.settings(), parts.earlyExpirationMs(), this);
     this.reconfiguring =
@@ -108,15 +111,32 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
             replica -> settling.takeTurn(replica, () -> changes.repeat(replica.id())));
   }
 
+  // Images share the parts that have not changed.
+  @SuppressWarnings("ReferenceEquality")
   void follow(ClusterImage next) {
+    ClusterImage before = image;
     image = next;
     isNewerThanFiles |= isCurrentRegistration();
     hasSeenTopics |= isNewerThanFiles && parts.placement().isOf(image);
+    boolean concernsTrash = DeletedTopicsImage.of(before) != DeletedTopicsImage.of(image);
+    if (concernsTrash) {
+      // First, because a new topic of the same name would take these logs for strays.
+      trash.foundOfDeleted(before, image).forEach(this::deleted);
+    }
     changes.follow(image);
     if (isNewerThanFiles) {
       postponed.forEach(changes::repeat);
       postponed.clear();
     }
+    if (concernsTrash) {
+      sortTrash(before);
+    }
+  }
+
+  private void sortTrash(ClusterImage before) {
+    int purged = trash.sort(before, image, straysSetAside && hasSeenTopics);
+    hasDeletions |= purged > 0;
+    endedDeletions += purged;
   }
 
   /** Whether all logs have a replica, except those that are known to be strays. */
@@ -171,6 +191,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         }
       }
     }
+    sortTrash(image);
   }
 
   /**
@@ -324,7 +345,8 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
     if (!idle.contains(id)) {
       ClosedLog log = idle.logOf(id, config);
-      if (log == null) {
+      // Only the journal can tell whether files were lost while they were in the trash.
+      if (log == null || (log.isUnwritten() && registration.recovery().deletion() != null)) {
         return false;
       }
       idle.add(newHandle(id, config), log);
@@ -391,6 +413,10 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       parts.placement().forget(id);
     }
     offline.remove(id);
+    if (DeletedTopicsImage.of(image).contains(id.topicId())) {
+      moveToTrash(id);
+      return;
+    }
     // As Kafka: only a replica that was moved away leads clients to the new leader.
     ErrorCode reason =
         TopicsImage.of(image).find(id.topicId()) == null
@@ -411,6 +437,23 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       settling.remove(replica.partition());
       parts.placement().forget(id);
     }
+  }
+
+  /** Closes a replica whose topic can be undeleted. Its journal entries stay as they are. */
+  private void moveToTrash(TopicIdPartition id) {
+    ReplicaHandle last = parts.registry().find(id.topicId(), id.partition());
+    ReplicaHandle fromIdle = idle.take(id);
+    ReplicaEntityRef running = replicas.close(id, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    if (fromIdle != null) {
+      fromIdle.goOffline(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    if (running != null) {
+      settling.remove(running.partition());
+      ((ReplicaDirectory) running.partition().home()).trash().expect(id);
+    } else if (!replicas.isDeleting(id.topicPartition())) {
+      trash.add(id, last);
+    }
+    parts.placement().forget(id);
   }
 
   /** Gives a replica its newest role, or deletes it if its topic is gone. */

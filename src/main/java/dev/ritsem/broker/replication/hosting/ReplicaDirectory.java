@@ -80,6 +80,7 @@ final class ReplicaDirectory implements LogHome {
   private final BoundedLog deletions;
 
   private final TruncationCheckpoints truncations;
+  private final DirectoryTrash trash;
 
   /**
    * Directories of partitions that lay here when the node started or were made since, until they
@@ -144,6 +145,7 @@ final class ReplicaDirectory implements LogHome {
     this.openings = new PrefixExecutor(openers.of("openings"));
     this.reads = new PrefixExecutor(openers.of("reads"));
     this.truncations = new TruncationCheckpoints(directory.checkpoints()::writeTruncations);
+    this.trash = new DirectoryTrash(directory, found, openers.of(directory));
     directory.partitions().forEach(partition -> found.put(partition.partition(), partition));
   }
 
@@ -186,6 +188,10 @@ final class ReplicaDirectory implements LogHome {
     return directory.restoreIfEmptied();
   }
 
+  DirectoryTrash trash() {
+    return trash;
+  }
+
   /** The partitions that lie here. */
   Collection<PartitionDirectory> found() {
     return List.copyOf(found.values());
@@ -225,7 +231,7 @@ final class ReplicaDirectory implements LogHome {
    * used, unless a disk is missing.
    */
   @Nullable ClosedLog takeClosed(TopicIdPartition id) {
-    if (failed || othersOffline) {
+    if (failed || othersOffline || trash.contains(id)) {
       return null;
     }
     if (holds(id)) {
@@ -254,6 +260,36 @@ final class ReplicaDirectory implements LogHome {
       failedLog.abandon();
     }
     forgetEarlierLog(id);
+  }
+
+  /**
+   * Moves the files of a replica without an actor to the trash.
+   *
+   * @param log null if the replica has not opened one
+   * @param isClean false if the replica has failed
+   */
+  void moveToTrash(TopicIdPartition id, @Nullable Log log, boolean isClean) {
+    Log broken = isClean ? null : log == null ? failedLogs.get(id) : log;
+    if (holds(id) && !failed) {
+      OpenState state = lastState(id, log);
+      trash.add(id, isClean && !recovering.contains(id) ? state : state.afterCrash(), broken);
+      forgetEarlierLog(id);
+    } else {
+      trash.cancel(id);
+      Optional.ofNullable(broken).ifPresent(Log::abandon);
+      forget(id);
+    }
+  }
+
+  private OpenState lastState(TopicIdPartition id, @Nullable Log log) {
+    OpenState notOpenedSince = reopening.get(id);
+    if (notOpenedSince != null) {
+      return notOpenedSince;
+    }
+    // The checkpoints may be the only evidence of a loss.
+    return log == null || log.hasUnjournaledLoss()
+        ? directory.stateOfUnopened(id)
+        : new OpenState(true, log.recoveryPoint(), log.logStartOffset(), log.highWatermark());
   }
 
   /** Must be called before a replica is opened that another directory holds, too. */
@@ -329,6 +365,10 @@ final class ReplicaDirectory implements LogHome {
       throw new LogIoException("open a log in", path(), new IOException("the disk has failed"));
     }
     directory.restoreIfEmptied();
+    trash.makeWayFor(id.topicPartition());
+    if (trash.contains(id)) {
+      takeFromTrash(id);
+    }
     LogMove.keepOne(disk, id, directory, others, !othersOffline);
     requireOnlyLog(id);
     if (reopening.containsKey(id)) {
@@ -398,6 +438,20 @@ final class ReplicaDirectory implements LogHome {
       log.startEpoch(leader.leaderEpoch().value());
     }
     return log;
+  }
+
+  private void takeFromTrash(TopicIdPartition id) {
+    if (holds(id) && namesTopicOf(id)) {
+      // The log was copied anew while this one was missing.
+      directory.trash().setAside(id);
+      return;
+    }
+    Optional.ofNullable(found.get(id.topicPartition())).ifPresent(this::setAside);
+    OpenState state = trash.takeOut(id);
+    if (state != null) {
+      reopening.put(id, state);
+      noteOwner(id);
+    }
   }
 
   private static void extend(Log log, @Nullable ReplicaExtension extension) {
@@ -527,6 +581,7 @@ final class ReplicaDirectory implements LogHome {
   boolean completeMove(LogMove move, ReplicaDirectory to) {
     TopicIdPartition id = move.log().id();
     try {
+      to.trash.makeWayFor(id.topicPartition());
       move.complete();
     } catch (LogIoException e) {
       if (isThere(directory.pathOf(id.topicPartition()))) {
@@ -720,6 +775,7 @@ final class ReplicaDirectory implements LogHome {
   void removeDeleted(Collection<Log> logs, long strayRetentionMs) {
     if (!failed) {
       IndependentOperations removals = new IndependentOperations();
+      removals.attempt(trash::retry);
       removals.attempt(directory::removeDeleted);
       removals.attempt(() -> directory.settleAbandonedCopies(others));
       removals.attempt(() -> directory.removeStrays(strayRetentionMs));
@@ -754,6 +810,7 @@ final class ReplicaDirectory implements LogHome {
         logs.add(directory.checkpoints().last(replica.id()));
       }
     }
+    trash.arriving().forEach(id -> logs.add(directory.checkpoints().last(id)));
     return logs;
   }
 
@@ -778,14 +835,17 @@ final class ReplicaDirectory implements LogHome {
   /**
    * Ends the use of the directory. Blocks.
    *
-   * @param logs the logs of this directory that were closed cleanly
-   * @param allClosed whether these are all logs; otherwise the next start must check the others
+   * @param replicas those of this directory
+   * @param allClosed whether all their logs were closed cleanly; otherwise the next start checks
+   *     them
    */
-  void close(Collection<Checkpointed> logs, boolean allClosed, long brokerEpoch) {
+  void close(List<ReplicaHandle> replicas, boolean allClosed, long brokerEpoch) {
+    boolean isTrashSettled = !failed && trash.finish();
+    List<Checkpointed> logs = checkpointed(replicas);
     // The controller may not know of the loss yet, and trusts a broker after a clean shutdown.
     boolean anyShort =
         logs.stream().anyMatch(one -> one instanceof Log log && log.integrity().isShort());
-    if (allClosed && !failed && !anyShort && !hasUnopenedLog) {
+    if (allClosed && isTrashSettled && !anyShort && !hasUnopenedLog) {
       directory.closeCleanly(logs, brokerEpoch);
     } else {
       directory.close();

@@ -10,6 +10,7 @@ import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
+import dev.ritsem.broker.replication.replica.LogOwner;
 import dev.ritsem.broker.replication.replica.ReplicaEntity;
 import dev.ritsem.broker.replication.replica.ReplicaHandle;
 import dev.ritsem.broker.replication.replica.ReplicaRegistry;
@@ -40,6 +41,7 @@ final class ReplicaEntities {
 
   private final ReplicaEntity.Node node;
   private final int eventLoops;
+  private final ActorRef<LogOwner.Closed> closed;
   private final Function<String, RecipientRef<ReplicaEntity.Command>> entities;
 
   /**
@@ -49,7 +51,11 @@ final class ReplicaEntities {
   private int crashes;
 
   ReplicaEntities(
-      ActorContext<?> supervisor, ReplicaSupervisor.Parts parts, ReplicaEntity.Node node) {
+      ActorContext<?> supervisor,
+      ReplicaSupervisor.Parts parts,
+      ReplicaEntity.Node node,
+      ActorRef<LogOwner.Closed> closed) {
+    this.closed = closed;
     this.registry = parts.registry();
     this.node = node;
     this.eventLoops = parts.eventLoops();
@@ -134,6 +140,15 @@ final class ReplicaEntities {
    * @param reason the error for the requests that it has not answered
    */
   @Nullable ReplicaEntityRef delete(TopicIdPartition id, ErrorCode reason) {
+    return end(id, new ReplicaEntity.Delete(reason));
+  }
+
+  /** Like {@link #delete}, but only closes the log. */
+  @Nullable ReplicaEntityRef close(TopicIdPartition id, ErrorCode reason) {
+    return end(id, new ReplicaEntity.Close(reason, closed));
+  }
+
+  private @Nullable ReplicaEntityRef end(TopicIdPartition id, ReplicaEntity.Command last) {
     ReplicaEntityRef replica = assigned.remove(id);
     ReplicaHandle partition = registry.find(id.topicId(), id.partition());
     if (partition != null) {
@@ -141,7 +156,7 @@ final class ReplicaEntities {
     }
     if (replica != null) {
       deleting.put(id.topicPartition(), replica);
-      replica.tell(new ReplicaEntity.Delete(reason));
+      replica.tell(last);
     }
     return replica;
   }

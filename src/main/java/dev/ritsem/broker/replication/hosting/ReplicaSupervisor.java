@@ -30,6 +30,7 @@ import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogMove;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.healing.ReplicaComparisons;
@@ -178,6 +179,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
+  private final ActorRef<LogOwner.Closed> closed;
   private final ReplicaEntities replicas;
   private final IdleReplicas idle;
   private final MaintenanceRounds rounds;
@@ -221,7 +223,8 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         settings.get(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS),
         new MaintenanceDue(LogOwnerCommand.Maintenance.PRODUCER_EXPIRATION));
     ReplicaEntity.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
-    this.replicas = new ReplicaEntities(context, parts, node);
+    this.closed = context.messageAdapter(LogOwner.Closed.class, ReplicaClosed::new);
+    this.replicas = new ReplicaEntities(context, parts, node, closed);
     this.healing =
         new SelfHealing(
             context,
@@ -345,6 +348,9 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       }
       settling.assigned(newest.version());
       completeWhenSettled();
+      if (assigner.hasManyDeletions()) {
+        dropDeletedTopics();
+      }
     }
     return this;
   }
@@ -466,14 +472,16 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       List<Command> waited = idle.closed(partition);
       if (shutdown == null && !systemEnds()) {
         assigner.followAgain(partition.id());
+        if (TopicsImage.of(currentImage()).find(partition.id().topicId()) == null) {
+          assigner.followAgain(partition.id().topicPartition());
+        }
       }
       waited.forEach(getContext().getSelf()::tell);
     }
   }
 
   private Behavior<Command> onReopeningDue() {
-    ActorRef<LogOwner.Closed> closed =
-        getContext().messageAdapter(LogOwner.Closed.class, ReplicaClosed::new);
+
     for (ReplicaHandle partition : reopenings.begin(offline::awaitsSuccessor)) {
       ReplicaEntityRef replica = replicas.find(partition.id());
       if (replica != null && replica.partition() == partition) {
@@ -553,7 +561,12 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   private void afterDeletion(ReplicaHandle partition) {
-    if (partition.home() instanceof ReplicaDirectory directory) {
+    ReplicaDirectory directory = (ReplicaDirectory) partition.home();
+    boolean isClean = closedCleanly.remove(partition);
+    if (directory.trash().expects(partition.id())) {
+      directory.moveToTrash(partition.id(), partition.log(), isClean);
+      partition.logDeleted();
+    } else {
       directory.forget(partition.id());
     }
     if (shutdown == null) {
@@ -625,11 +638,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     boolean continues = shutdown == null && !idle.isClosing(id.topicPartition());
     ReplicaEntityRef replica = continues ? replicas.find(id) : null;
     directoryChanges.close(
-        copy,
-        replica,
-        new ReplicaEntity.Close(
-            ErrorCode.NOT_LEADER_OR_FOLLOWER,
-            getContext().messageAdapter(LogOwner.Closed.class, ReplicaClosed::new)));
+        copy, replica, new ReplicaEntity.Close(ErrorCode.NOT_LEADER_OR_FOLLOWER, closed));
     return this;
   }
 
@@ -663,6 +672,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       return this;
     }
     if (ended.task() == LogOwnerCommand.Maintenance.RETENTION) {
+      SettledDeletions.report(parts, currentImage());
       idle.startExpired();
       idle.closeUnused(
           ended.unused().stream()
@@ -675,7 +685,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private void dropDeletedTopics() {
     if (assigner.takeDeletions()) {
       // A topic that is deleted before the journal acts still has its replicas.
-      TopicsImage assigned = topics();
+      ClusterImage assigned = currentImage();
       Set<TopicId> withLogs = new HashSet<>(replicas.deletingTopics());
       withLogs.addAll(assigner.sparedTopics());
       parts.registry().all().forEach(replica -> withLogs.add(replica.id().topicId()));
@@ -683,14 +693,14 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
           getContext().getSystem(),
           topic ->
               withLogs.contains(topic)
-                  || assigned.find(topic) != null
-                  || topics().find(topic) != null);
+                  || DeletedTopicsImage.findUnpurged(assigned, topic) != null
+                  || DeletedTopicsImage.findUnpurged(currentImage(), topic) != null);
     }
   }
 
   /** Any thread. */
-  private TopicsImage topics() {
-    return TopicsImage.of(Objects.requireNonNull(image.get()));
+  private ClusterImage currentImage() {
+    return Objects.requireNonNull(image.get());
   }
 
   private Behavior<Command> onShutdown(Shutdown request) {
@@ -702,8 +712,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     settling.abandon();
     healing.stop();
     timers.cancelAll();
-    ActorRef<LogOwner.Closed> closed =
-        getContext().messageAdapter(LogOwner.Closed.class, ReplicaClosed::new);
+
     replicas.abandonStarts();
     idle.close();
     for (ReplicaEntityRef replica : replicas.assigned()) {

@@ -199,7 +199,7 @@ public final class ReplicaEntity
   }
 
   /**
-   * Frees the events and snapshots of deleted topics, whose ids are never given again.
+   * Frees the events and snapshots of purged topics, whose ids are never given again.
    *
    * @param exists called on the threads of the journal and the snapshot store
    */

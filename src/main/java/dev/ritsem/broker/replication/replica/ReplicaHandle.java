@@ -702,7 +702,7 @@ public final class ReplicaHandle implements Partition {
   }
 
   /** Lets go of the log and its segments: sessions and metrics may keep this handle for long. */
-  void logDeleted() {
+  public void logDeleted() {
     deleted = true;
     lifecycle = lifecycle.deleted();
   }

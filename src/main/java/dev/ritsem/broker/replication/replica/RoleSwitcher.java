@@ -13,6 +13,7 @@ import dev.ritsem.broker.log.directory.DiskReserve.Writer;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
 import dev.ritsem.broker.metadata.topic.LogReport;
+import dev.ritsem.broker.metadata.topic.PartitionDeletion;
 import dev.ritsem.broker.metadata.topic.PartitionRecovery;
 import dev.ritsem.broker.replication.extension.ReplicaExtension;
 import dev.ritsem.broker.replication.extension.RoleExtension;
@@ -126,6 +127,9 @@ final class RoleSwitcher implements ReplicaRole.Owner {
       if (!sameEpoch || !before.replicas().equals(committed.replicas())) {
         publish(log, leader, committed);
       }
+      if (!sameEpoch) {
+        continueAfterDeletion(leader, recovery);
+      }
       return;
     }
     leave();
@@ -148,6 +152,14 @@ final class RoleSwitcher implements ReplicaRole.Owner {
     }
     publish(log, leader, committed);
     leader.begin();
+    continueAfterDeletion(leader, recovery);
+  }
+
+  private static void continueAfterDeletion(LeaderRole leader, PartitionRecovery recovery) {
+    PartitionDeletion deletion = recovery.deletion();
+    if (deletion != null) {
+      leader.continueAfter(deletion);
+    }
   }
 
   private RoleExtension beginExtension(Log log, @Nullable LeaderRole leader) {

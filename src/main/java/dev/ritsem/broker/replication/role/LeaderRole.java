@@ -17,6 +17,7 @@ import dev.ritsem.broker.log.disk.LogIoException;
 import dev.ritsem.broker.metadata.topic.AlterPartitionResult;
 import dev.ritsem.broker.metadata.topic.IsrMember;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
+import dev.ritsem.broker.metadata.topic.PartitionDeletion;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.List;
@@ -82,6 +83,9 @@ public final class LeaderRole implements ReplicaRole {
   private long confirmedEnd;
 
   private long nextConfirmationMs = Long.MIN_VALUE;
+
+  /** Unless it is settled, its markers must be written before any other record. */
+  private PartitionDeletion deletion = PartitionDeletion.SETTLED;
 
   /**
    * What leaders share with their node.
@@ -223,6 +227,10 @@ public final class LeaderRole implements ReplicaRole {
       refuse(first, listener, admitted, refusal(admitted));
       return;
     }
+    if (!endInterruptedTransactions()) {
+      refuse(first, listener, ErrorCode.KAFKA_STORAGE_ERROR, "The append failed");
+      return;
+    }
     LogAppend appended;
     try {
       appended =
@@ -241,15 +249,7 @@ public final class LeaderRole implements ReplicaRole {
     } catch (RuntimeException | Error fault) {
       HeapExhaustion.report(fault);
       refuse(first, listener, ErrorCode.KAFKA_STORAGE_ERROR, "The append failed");
-      if (fault instanceof LogIoException && FileFaults.isPassing(fault)) {
-        // The log is unchanged, and the producer sends the batch again.
-        if (!lacksFiles) {
-          logger.warn("{}: appends are failing: {}", log.id().topicPartition(), fault.getMessage());
-        }
-        lacksFiles = true;
-      } else {
-        owner.fail("an append failed", fault);
-      }
+      appendFailed(fault);
       return;
     }
     lacksFiles = false;
@@ -257,6 +257,66 @@ public final class LeaderRole implements ReplicaRole {
       guards.appended(request);
     }
     appended(request, first, appended, listener);
+    afterChange();
+  }
+
+  private void appendFailed(Throwable fault) {
+    if (fault instanceof LogIoException && FileFaults.isPassing(fault)) {
+      // The log is unchanged, and the batch is appended again.
+      if (!lacksFiles) {
+        logger.warn("{}: appends are failing: {}", log.id().topicPartition(), fault.getMessage());
+      }
+      lacksFiles = true;
+    } else {
+      owner.fail("an append failed", fault);
+    }
+  }
+
+  /**
+   * Ends the transactions that a deletion of the topic has left open, now or as soon as possible.
+   */
+  public void continueAfter(PartitionDeletion past) {
+    deletion = past;
+    watchIfUnsettled();
+    var _ = endInterruptedTransactions();
+  }
+
+  /** Returns whether no marker is missing any more. */
+  private boolean endInterruptedTransactions() {
+    if (deletion.isSettled()) {
+      return true;
+    }
+    if (!node.lease().held()) {
+      return false;
+    }
+    try {
+      InterruptedTransactions.endings(deletion, log.producers().listing(), log.view())
+          .forEach(this::append);
+    } catch (RuntimeException | Error fault) {
+      HeapExhaustion.report(fault);
+      appendFailed(fault);
+      return false;
+    }
+    deletion = PartitionDeletion.SETTLED;
+    return true;
+  }
+
+  private void append(InterruptedTransactions.Ending ending) {
+    AppendRequest request =
+        AppendRequest.ending(ending.marker(), node.clock().nowMs(), 0, AppendRequest.ANY_EPOCH);
+    log.appendAsLeader(
+        request.batches(),
+        core.leaderEpoch().value(),
+        request.transactionTerms(/* verifies= */ false));
+    if (!ending.isDecided()) {
+      logger.warn(
+          "{}: aborted the transaction of producer {} from offset {}, which was open when the topic"
+              + " was deleted. It may have been committed in other topics",
+          log.id().topicPartition(),
+          ending.marker().producerId(),
+          ending.firstOffset());
+    }
+    logGrew(nowMs());
     afterChange();
   }
 
@@ -278,11 +338,7 @@ public final class LeaderRole implements ReplicaRole {
       LogAppend appended,
       Consumer<AppendResult> listener) {
     long nowMs = nowMs();
-    core.appended(log.view().logEndOffset(), nowMs);
-    awaitsFlush = awaitsFlush || tooManyUnflushed();
-    if (!awaitsFlush) {
-      localEnd(log.view().logEndOffset());
-    }
+    logGrew(nowMs);
     AppendResult result =
         AppendResult.stored(
             appended.firstOffset(),
@@ -303,6 +359,14 @@ public final class LeaderRole implements ReplicaRole {
             result, listener, first.producerId(), first.producerEpoch(), first.baseSequence()));
     if (request.onStored() != null) {
       request.onStored().run();
+    }
+  }
+
+  private void logGrew(long nowMs) {
+    core.appended(log.view().logEndOffset(), nowMs);
+    awaitsFlush = awaitsFlush || tooManyUnflushed();
+    if (!awaitsFlush) {
+      localEnd(log.view().logEndOffset());
     }
   }
 
@@ -453,14 +517,19 @@ public final class LeaderRole implements ReplicaRole {
       giveUp(ErrorCode.NOT_LEADER_OR_FOLLOWER, refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
     propose();
-    if (watched && !core.isUnsettled()) {
+    if (watched && !needsChecks()) {
       watched = false;
       owner.watchFollowers(false);
     }
+    var _ = endInterruptedTransactions();
+  }
+
+  private boolean needsChecks() {
+    return core.isUnsettled() || !deletion.isSettled();
   }
 
   private void watchIfUnsettled() {
-    if (!watched && core.isUnsettled()) {
+    if (!watched && needsChecks()) {
       watched = true;
       owner.watchFollowers(true);
     }
@@ -485,7 +554,7 @@ public final class LeaderRole implements ReplicaRole {
   public boolean isSettledAt(int partitionEpoch) {
     return core.partitionEpoch() == partitionEpoch
         && !core.proposes()
-        && !core.isUnsettled()
+        && !needsChecks()
         && deletions.isEmpty();
   }
 

@@ -8,6 +8,8 @@ import dev.ritsem.base.time.Backoff;
 import dev.ritsem.broker.coordinator.transaction.PendingMarkers;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.MarkerOfPartition;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.server.transaction.BrokerBatches.Batch;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,14 +31,17 @@ import java.util.stream.Collectors;
 /**
  * The transaction markers that the coordinators of this broker have decided on and that are not
  * written yet. Decides which broker each goes to, and when to retry. A marker is retried until its
- * partition has it, the partition was deleted, a newer producer epoch or coordinator epoch was
- * there already, or {@link #forget} is called. Pure and not thread-safe.
+ * partition has it, the metadata have it for a deleted partition, the partition was purged, a newer
+ * producer epoch or coordinator epoch was there already, or {@link #forget} is called. Pure and not
+ * thread-safe.
  *
  * <p>The number of transactions is bounded by what the coordinators have in memory, that of
  * requests in flight by {@link BrokerBatches}.
  */
 final class MarkerCore {
   static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(20), Duration.ofSeconds(1));
+
+  private static final int RECORDED_AT_ONCE_MAX = 1_000;
 
   /** A version that no image reaches. */
   private static final long NOT_KNOWN = Long.MAX_VALUE;
@@ -54,6 +60,11 @@ final class MarkerCore {
 
   /** Transactions that the pending question to the controller is for; empty if none is pending. */
   private Set<Pending> askedFor = Set.of();
+
+  /** Transactions with markers that the controller must record for deleted partitions. */
+  private final Set<Pending> unrecorded = new LinkedHashSet<>();
+
+  private boolean isRecording;
 
   private ClusterImage image = ClusterImage.EMPTY;
 
@@ -227,24 +238,58 @@ final class MarkerCore {
     return !askedFor.isEmpty();
   }
 
+  /**
+   * The markers that the controller must record now. Unless there are none, {@link #recordingEnded}
+   * must follow. The next retry finds them in the image, or brings them here again.
+   */
+  List<MarkerOfPartition> takeUnrecorded() {
+    if (isRecording || unrecorded.isEmpty()) {
+      return List.of();
+    }
+    List<MarkerOfPartition> markers =
+        unrecorded.stream()
+            .filter(this::isWanted)
+            .flatMap(
+                one -> one.missing.stream().flatMap(partition -> toRecord(one, partition).stream()))
+            .limit(RECORDED_AT_ONCE_MAX)
+            .toList();
+    unrecorded.clear();
+    isRecording = !markers.isEmpty();
+    return markers;
+  }
+
+  /** The controller has responded, or the request has failed. */
+  void recordingEnded() {
+    isRecording = false;
+  }
+
+  private Optional<MarkerOfPartition> toRecord(Pending one, TopicPartition partition) {
+    TransactionEnd marker = one.markers.end();
+    return Optional.ofNullable(DeletedTopicsImage.of(image).missing(partition, marker))
+        .map(deleted -> new MarkerOfPartition(deleted, marker));
+  }
+
   /** When the next retry is due; {@link Long#MAX_VALUE} if none is. */
   long nextDeadlineMs() {
     Retry first = retries.peek();
     return first == null ? Long.MAX_VALUE : first.atMs();
   }
 
-  /** Groups partitions by leader. Deleted ones are done. */
+  /** Groups partitions by leader. A deleted one is done once the image has its marker. */
   private void route(Pending one, Collection<TopicPartition> partitions, long nowMs) {
     Map<BrokerId, List<TopicPartition>> byLeader = new LinkedHashMap<>();
     List<TopicPartition> later = new ArrayList<>();
     for (TopicPartition partition : partitions) {
       PartitionRegistration registration = TopicsImage.of(image).partition(partition);
       BrokerId leader = registration == null ? null : registration.leader();
-      if (registration == null && image.version() >= one.believedFrom) {
-        one.missing.remove(partition);
-      } else if (registration == null) {
+      if (registration == null && image.version() < one.believedFrom) {
         later.add(partition);
         doubt(one);
+      } else if (registration == null && toRecord(one, partition).isPresent()) {
+        later.add(partition);
+        unrecorded.add(one);
+      } else if (registration == null) {
+        one.missing.remove(partition);
       } else if (leader == null || !BrokersImage.of(image).isActive(leader)) {
         later.add(partition);
       } else {

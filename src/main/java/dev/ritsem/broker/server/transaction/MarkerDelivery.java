@@ -13,7 +13,11 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.coordinator.transaction.PendingMarkers;
+import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ConfirmVersion;
+import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.MarkerOfPartition;
+import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.RecordMarkers;
 import dev.ritsem.broker.server.transaction.BrokerBatches.Batch;
 import dev.ritsem.broker.server.transaction.MarkerCore.Marker;
 import dev.ritsem.broker.server.transaction.MarkerCore.Steps;
@@ -23,10 +27,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
@@ -53,6 +55,8 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
 
   private record VersionAnswered(@Nullable Long version) implements Command {}
 
+  private record RecordingEnded() implements Command {}
+
   private record ImageChanged() implements Command {}
 
   private record TimeReached() implements Command {}
@@ -63,13 +67,12 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
   /**
    * @param written notifies the coordinator that all markers are written; its response is passed to
    *     the consumer, on any thread
-   * @param committedVersion how new an image must be to contain all that is committed by now
    */
   record Parts(
       ImagePublisher images,
       BrokerClient brokers,
       BiConsumer<PendingMarkers, Consumer<ErrorCode>> written,
-      Supplier<CompletionStage<Long>> committedVersion,
+      Controller controller,
       Clock clock) {}
 
   private final Parts parts;
@@ -103,6 +106,7 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
         .onMessage(Notified.class, this::onNotified)
         .onMessage(Forget.class, this::onForget)
         .onMessage(VersionAnswered.class, this::onVersionAnswered)
+        .onMessage(RecordingEnded.class, message -> onRecordingEnded())
         .onMessage(ImageChanged.class, this::onImageChanged)
         .onMessage(TimeReached.class, message -> onTimeReached())
         .onSignal(PostStop.class, signal -> onPostStop())
@@ -144,6 +148,11 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
     return takeSteps();
   }
 
+  private Behavior<Command> onRecordingEnded() {
+    core.recordingEnded();
+    return takeSteps();
+  }
+
   private Behavior<Command> onTimeReached() {
     armedForMs = Long.MAX_VALUE;
     return takeSteps();
@@ -162,8 +171,18 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
     if (steps.asksVersion()) {
       askVersion();
     }
+    recordForDeleted(core.takeUnrecorded());
     armTimer();
     return this;
+  }
+
+  private void recordForDeleted(List<MarkerOfPartition> markers) {
+    if (!markers.isEmpty()) {
+      ActorRef<Command> self = getContext().getSelf();
+      Callbacks.onComplete(
+          parts.controller().ask(new RecordMarkers(markers)),
+          (changed, failure) -> self.tell(new RecordingEnded()));
+    }
   }
 
   private void send(Batch<Marker> batch) {
@@ -224,7 +243,7 @@ final class MarkerDelivery extends AbstractBehavior<MarkerDelivery.Command> {
   private void askVersion() {
     ActorRef<Command> self = getContext().getSelf();
     Callbacks.onComplete(
-        parts.committedVersion().get(),
+        parts.controller().ask(new ConfirmVersion()),
         (version, failure) -> self.tell(new VersionAnswered(version)));
   }
 

@@ -10,12 +10,11 @@ import dev.ritsem.broker.coordinator.transaction.MarkerSender;
 import dev.ritsem.broker.coordinator.transaction.MarkersWritten;
 import dev.ritsem.broker.coordinator.transaction.PendingMarkers;
 import dev.ritsem.broker.coordinator.transaction.TransactionCoordinator;
+import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.supervision.SupervisionTree;
 import dev.ritsem.wire.routing.BrokerClient;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,22 +27,21 @@ public final class WriteTxnMarkersSender implements MarkerSender {
   private volatile @Nullable TransactionCoordinator coordinator;
 
   /**
-   * @param committedVersion how new an image must be to contain all that is committed by now
+   * @param controller confirms that a partition is deleted, and records its markers
    * @param dispatcher of the actor, which never blocks
    */
   public WriteTxnMarkersSender(
       ActorSystem<?> system,
       ImagePublisher images,
       BrokerClient brokers,
-      Supplier<CompletionStage<Long>> committedVersion,
+      Controller controller,
       Clock clock,
       DispatcherSelector dispatcher) {
     this.actor =
         SupervisionTree.of(system)
             .spawn(
                 MarkerDelivery.create(
-                    new MarkerDelivery.Parts(
-                        images, brokers, this::written, committedVersion, clock)),
+                    new MarkerDelivery.Parts(images, brokers, this::written, controller, clock)),
                 "transaction-markers",
                 dispatcher);
   }

@@ -3,12 +3,19 @@ package dev.ritsem.client.internal.admin;
 import akka.Done;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.client.admin.ClusterDescription;
+import dev.ritsem.client.admin.DeletedTopicListing;
 import dev.ritsem.client.admin.OffsetQuery;
+import dev.ritsem.client.admin.UndeletedTopic;
+import dev.ritsem.wire.calls.DeletedTopicsReport;
+import dev.ritsem.wire.calls.RitsemCall;
+import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.protocol.WireConfigSource;
+import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.ClusterQueries;
 import dev.ritsem.wire.routing.ConfigRequests;
 import dev.ritsem.wire.routing.Retries;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,6 +45,7 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -117,6 +125,47 @@ public final class ClusterTopics {
                   var result = only(response.responses(), topic);
                   return check(result.errorCode(), topic, result.errorMessage());
                 }));
+  }
+
+  public CompletionStage<List<DeletedTopicListing>> listDeleted() {
+    return call("Listing deleted topics", RitsemCalls.LIST_DELETED_TOPICS, new RitsemCalls.Empty())
+        .thenApply(report -> report.topics().stream().map(ClusterTopics::listing).toList());
+  }
+
+  private static DeletedTopicListing listing(DeletedTopicsReport.Topic topic) {
+    return new DeletedTopicListing(
+        topic.name(),
+        WireIds.uuid(topic.topicId()),
+        topic.partitions(),
+        Instant.ofEpochMilli(topic.deletedAtMs()),
+        Instant.ofEpochMilli(topic.purgeAtMs()),
+        topic.lostPartitions(),
+        topic.lastCopiesOn());
+  }
+
+  public CompletionStage<UndeletedTopic> undelete(Uuid id) {
+    return call(
+            "Undeleting topic " + id,
+            RitsemCalls.UNDELETE_TOPIC,
+            new RitsemCalls.TopicById(WireIds.topicId(id)))
+        .thenApply(done -> new UndeletedTopic(done.topic(), done.abortsTransactions()));
+  }
+
+  public CompletionStage<Done> purge(Uuid id) {
+    return call(
+            "Purging topic " + id,
+            RitsemCalls.PURGE_TOPIC,
+            new RitsemCalls.TopicById(WireIds.topicId(id)))
+        .thenApply(done -> Done.getInstance());
+  }
+
+  private <Q, R> CompletionStage<R> call(String what, RitsemCall<Q, R> call, Q request) {
+    return retries.run(
+        what,
+        () ->
+            cluster
+                .atAny(ApiKeys.ENVELOPE, call.request(request), EnvelopeResponseData.class)
+                .thenApply(call::result));
   }
 
   public CompletionStage<TopicDescription> describe(String topic) {

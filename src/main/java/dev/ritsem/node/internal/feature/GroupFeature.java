@@ -126,7 +126,8 @@ public final class GroupFeature implements Feature {
         new LeaderConfirmation(
             new PartitionLookup(node.replicas(), node.images()),
             node.cluster().brokers().withOwnConnections());
-    return new CoordinatorConfirmation(node.nodeId(), node.images(), witnesses::ruleOutSuccessor);
+    return new CoordinatorConfirmation(
+        node.nodeId(), node.images(), node.controller(), witnesses::ruleOutSuccessor);
   }
 
   private static void addHandlers(

@@ -2,14 +2,17 @@ package dev.ritsem.node.internal.feature;
 
 import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.broker.server.handler.ConfigDescriptions;
+import dev.ritsem.broker.server.handler.cluster.RitsemCallHandler;
 import dev.ritsem.broker.server.handler.config.AlterConfigsHandlers;
 import dev.ritsem.broker.server.handler.config.DescribeConfigsHandler;
 import dev.ritsem.broker.server.handler.config.ListConfigResourcesHandler;
 import dev.ritsem.broker.server.handler.topic.CreatePartitionsHandler;
 import dev.ritsem.broker.server.handler.topic.CreateTopicsHandler;
 import dev.ritsem.broker.server.handler.topic.DeleteTopicsHandler;
+import dev.ritsem.broker.server.handler.topic.DeletedTopicCalls;
 import dev.ritsem.broker.server.handler.topic.DescribeTopicPartitionsHandler;
 import dev.ritsem.broker.server.handler.topic.MetadataHandler;
+import dev.ritsem.wire.calls.RitsemCalls;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -48,5 +51,12 @@ public final class TopicFeature implements Feature {
             ApiKeys.INCREMENTAL_ALTER_CONFIGS, alterConfigs.incrementalOfAnyBroker())
         .add(ApiKeys.ALTER_CONFIGS, alterConfigs.replacing())
         .add(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(node.images()));
+    RitsemCallHandler calls = node.handlers().calls();
+    DeletedTopicCalls deleted =
+        new DeletedTopicCalls(node.controller(), node.images(), calls::threadsOf);
+    calls
+        .addForTopics(RitsemCalls.LIST_DELETED_TOPICS, deleted::list)
+        .addForTopics(RitsemCalls.UNDELETE_TOPIC, deleted::undelete)
+        .addForTopics(RitsemCalls.PURGE_TOPIC, deleted::purge);
   }
 }

@@ -19,7 +19,6 @@ import dev.ritsem.broker.coordinator.transaction.TransactionStateMachineFactory;
 import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionRecordFormat;
-import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ConfirmVersion;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.group.TxnOffsetCommitHandler;
@@ -86,7 +85,7 @@ public final class TransactionFeature implements Feature {
             node.system(),
             node.images(),
             node.cluster().brokers(),
-            () -> node.controller().ask(new ConfirmVersion()),
+            node.controller(),
             node.clock(),
             ActorDispatchers.eventLoop(0));
     node.shutdown().onSystemLeft(() -> List.of(markers.actor()));

@@ -15,6 +15,8 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.token.DelegationTokenRequest.CreateDelegationToken;
 import dev.ritsem.broker.metadata.token.DelegationTokensImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicUndeleted;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
@@ -26,6 +28,7 @@ import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -118,7 +121,11 @@ public final class MetadataRoom implements GrowthLimit {
         || ofNodes.apply(atMost).isPresent()) {
       ImageSize after = ImageSize.of(image.applyAll(events));
       refuseGrowth(refusalOfSnapshot(after, needsMemory), ImageSize::encoded, image, after);
-      refuseGrowth(ofNodes.apply(after), ImageSize::withCopies, image, after);
+      if (newReplicaBytes.isEmpty()) {
+        refuseGrowth(ofNodes.apply(after), ImageSize::withCopies, image, after);
+      } else {
+        ofNodes.apply(after).ifPresent(MetadataRoom::refuse);
+      }
       atMost = after;
       measuredEpoch = image.controllerEpoch();
     }
@@ -139,8 +146,12 @@ public final class MetadataRoom implements GrowthLimit {
   private static void refuseGrowth(
       Optional<String> why, ToLongFunction<ImageSize> bytes, ClusterImage before, ImageSize after) {
     if (why.isPresent() && bytes.applyAsLong(after) > bytes.applyAsLong(ImageSize.of(before))) {
-      throw new WireException(ErrorCode.POLICY_VIOLATION, why.get());
+      refuse(why.get());
     }
+  }
+
+  private static void refuse(String why) {
+    throw new WireException(ErrorCode.POLICY_VIOLATION, why);
   }
 
   /** Whether a user's topic gets a new or longer config, other than one of {@link #RETENTIONS}. */
@@ -162,7 +173,7 @@ public final class MetadataRoom implements GrowthLimit {
     return size.encoded() <= bytesMax
         ? Optional.empty()
         : Optional.of(
-            "The cluster's metadata would exceed the limit of %s MB. Delete topics or configs first."
+            "The cluster's metadata would exceed the limit of %s MB. Delete and purge topics, or delete configs first."
                 .formatted(bytesMax >> 20));
   }
 
@@ -230,6 +241,10 @@ public final class MetadataRoom implements GrowthLimit {
       if (event instanceof TopicCreated created
           && !hasReserve(created.topic().name(), created.topic().partitions().size())) {
         add(created.topic().name(), created.topic().partitions(), added);
+      } else if (event instanceof TopicUndeleted undeleted) {
+        TopicImage topic =
+            Objects.requireNonNull(DeletedTopicsImage.findUnpurged(image, undeleted.topicId()));
+        add(topic.name(), topic.partitions(), added);
       } else if (event instanceof PartitionsCreated created) {
         TopicImage topic = TopicsImage.of(image).find(created.topicId());
         if (topic == null

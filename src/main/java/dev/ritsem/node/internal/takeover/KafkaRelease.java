@@ -1,10 +1,13 @@
 package dev.ritsem.node.internal.takeover;
 
+import static java.util.function.Predicate.not;
+
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.config.LogSettings;
 import dev.ritsem.broker.log.directory.LogDirectories;
 import dev.ritsem.broker.log.directory.LogDirectoryException;
+import dev.ritsem.broker.log.directory.TrashedPartitions;
 import dev.ritsem.broker.log.disk.AtomicFile;
 import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.manifest.ManifestMark;
@@ -152,7 +155,7 @@ public final class KafkaRelease {
    * Gives the directories to Kafka.
    *
    * @param fromOther the file of another node that was released; null without one
-   * @param force whether to release logs that may have lost records
+   * @param force whether to release logs that may have lost records, and to give up deleted topics
    * @throws LogDirectoryException if the node is running, or has no data here
    * @throws ReleaseRefusedException if its metadata or those of the other node are not the newest,
    *     or Kafka could lose records
@@ -166,6 +169,7 @@ public final class KafkaRelease {
       VoterRelease voter = new VoterRelease(machine, settings, locked, released);
       if (!released && !force) {
         requireCompleteLogs(locked, voter);
+        requireEmptyTrash(locked);
       }
       if (keepsMetadata()) {
         if (fromOther != null) {
@@ -198,6 +202,25 @@ public final class KafkaRelease {
     }
   }
 
+  /** Kafka knows nothing of deleted topics, nor of an undeleted log that has not left the trash. */
+  private void requireEmptyTrash(LogDirectories locked) throws IOException {
+    for (Path directory : usable(locked)) {
+      for (Disk.Entry entry : disk.list(directory)) {
+        if (TrashedPartitions.isTrash(entry)) {
+          throw new ReleaseRefusedException(
+              ("%s belongs to a topic that was deleted. Start Ritsem on all nodes, undelete or purge every"
+                      + " topic that 'ritsem topics --list --deleted' shows, wait until 'ritsem health' reports no problems, and stop them. If another node is"
+                      + " released already, use --force, which sets such directories aside as strays")
+                  .formatted(entry.path()));
+        }
+      }
+    }
+  }
+
+  private static List<Path> usable(LogDirectories locked) {
+    return locked.paths().stream().filter(not(locked.offline()::contains)).toList();
+  }
+
   /** Where there are no metadata of this node, Kafka would get a cluster without topics. */
   private void checkOwn(Path first) throws IOException {
     if (takeover.isApproved()) {
@@ -223,9 +246,7 @@ public final class KafkaRelease {
   }
 
   private void releaseLogs(LogDirectories locked) throws IOException {
-    List<Path> usable = new ArrayList<>(locked.paths());
-    usable.removeAll(locked.offline());
-    for (Path directory : usable) {
+    for (Path directory : usable(locked)) {
       for (Disk.Entry entry : disk.list(directory)) {
         if (entry.directory() && PARTITION.matcher(entry.name()).matches()) {
           TakeoverMark.release(disk, entry.path());
@@ -233,6 +254,7 @@ public final class KafkaRelease {
           ManifestMark.removeFrom(disk, entry.path());
         }
       }
+      TrashedPartitions.setAllAside(disk, directory, machine.clock());
     }
   }
 

@@ -9,6 +9,7 @@ import dev.ritsem.base.limit.PeakMemory;
 import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.ConnectionEvent;
+import dev.ritsem.client.admin.DeletedTopicListing;
 import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.browse.RecordResender;
@@ -42,6 +43,7 @@ import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -296,6 +298,15 @@ public final class ClusterSession implements AutoCloseable {
             new CompletableFuture<Void>()
                 .completeOnTimeout(null, interval.toMillis(), TimeUnit.MILLISECONDS));
       }
+    }
+  }
+
+  /** The topics that can be undeleted; Apache Kafka has none. */
+  public List<DeletedTopicListing> deletedTopics() {
+    try {
+      return request(Admin::listDeletedTopics);
+    } catch (UnsupportedVersionException e) {
+      return List.of();
     }
   }
 

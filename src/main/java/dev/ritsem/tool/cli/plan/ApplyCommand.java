@@ -13,17 +13,10 @@ import dev.ritsem.tool.plan.KafkaClusterWriter;
 import dev.ritsem.tool.plan.PasswordSource;
 import dev.ritsem.tool.plan.Plan;
 import dev.ritsem.tool.plan.WantedCluster;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +50,6 @@ public final class ApplyCommand extends FilesCommand {
 
   /** Brokers hear of changes one after the other. */
   private static final int CHECKS_MAX = 100;
-
-  private static final Set<String> YES = Set.of("y", "yes");
 
   @Option(
       names = {"-y", "--yes"},
@@ -120,21 +111,12 @@ public final class ApplyCommand extends FilesCommand {
   }
 
   private boolean isAgreed(int changes) {
-    out().printf("Apply %s? [y/N] ", PlanOutput.changes(changes));
-    out().flush();
-    try {
-      String answer =
-          new BufferedReader(new InputStreamReader(console().in(), StandardCharsets.UTF_8))
-              .readLine();
-      if (answer == null) {
-        throw new ToolException(
-            ExitCode.USAGE,
-            "cannot read a confirmation from standard input: use --yes. Nothing was changed");
-      }
-      return YES.contains(answer.strip().toLowerCase(Locale.ROOT));
-    } catch (IOException e) {
-      throw new UncheckedIOException("Cannot read the answer", e);
-    }
+    return console()
+        .confirm(out(), "Apply %s?".formatted(PlanOutput.changes(changes)))
+        .orElseThrow(() ->
+            new ToolException(
+                ExitCode.USAGE,
+                "cannot read a confirmation from standard input: use --yes. Nothing was changed"));
   }
 
   /** Makes the changes, and returns what has failed. One failure does not stop the others. */

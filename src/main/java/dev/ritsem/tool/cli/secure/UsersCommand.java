@@ -42,9 +42,6 @@ import picocli.CommandLine.ParentCommand;
     })
 public final class UsersCommand extends RitsemCommand {
 
-  /** Set by the launcher script if a person types the input. */
-  private static final String TYPING = "ritsem.typing";
-
   private final Console console;
 
   public UsersCommand(Console console) {
@@ -148,7 +145,7 @@ Added user %s. Clients authenticate with SCRAM. Clients built on librdkafka befo
   private String readPassword(String user) {
     String password =
         Optional.ofNullable(System.console())
-            .filter(terminal -> Boolean.getBoolean(TYPING))
+            .filter(terminal -> console.isTyped())
             .map(terminal -> ask(terminal, user))
             .orElseGet(this::readLine);
     if (password.isEmpty()) {

@@ -1,5 +1,7 @@
 package dev.ritsem.tool.cli.topic;
 
+import dev.ritsem.client.Admin;
+import dev.ritsem.client.admin.DeletedTopicListing;
 import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ReplicationFactor;
@@ -9,16 +11,19 @@ import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
+import dev.ritsem.tool.cli.output.Console;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.OutputOption;
 import dev.ritsem.tool.cli.output.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -39,12 +44,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Creates, lists, describes, extends, empties and deletes topics; option names are those of Kafka's
- * tool.
+ * Creates, lists, describes, extends, empties, deletes and undeletes topics; option names are those
+ * of Kafka's tool.
  */
 @Command(
     name = "topics",
-    description = "Create, list, describe, alter, empty and delete topics.",
+    description = "Create, list, describe, alter, empty, delete and undelete topics.",
     footer = {
       "",
       "Examples:",
@@ -54,10 +59,13 @@ import picocli.CommandLine.Option;
       "  ritsem topics --alter --topic rides --partitions 6",
       "  ritsem topics --empty --topic rides",
       "  ritsem topics --delete --topic rides",
+      "  ritsem topics --list --deleted",
+      "  ritsem topics --undelete --topic rides",
       "  ritsem topics --list --topic 'rides-.*'",
       "",
       "Except with --create, --topic is treated as a regular expression if it contains characters",
-      "that are not valid in a topic name, as in 'rides-.*'.",
+      "that are not valid in a topic name, as in 'rides-.*'. On a terminal, deleting or purging",
+      "by a regular expression lists the topics and asks first.",
       "",
       "Exit codes: 0 success; 1 rejected, or a node did not respond; 2 invalid usage; 5 no broker",
       "responded."
@@ -73,7 +81,7 @@ public final class TopicsCommand extends RitsemCommand {
 
   private static final Pattern BROKER_ID = Pattern.compile("\\d{1,9}");
 
-  @ArgGroup(multiplicity = "1", exclusive = true)
+  @ArgGroup(multiplicity = "0..1", exclusive = true)
   private Action action = new Action();
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
@@ -158,6 +166,33 @@ public final class TopicsCommand extends RitsemCommand {
   @Option(names = "--exclude-internal", description = "Exclude internal topics.")
   private boolean excludeInternal;
 
+  @Option(
+      names = "--deleted",
+      description = "With --list: the deleted topics that can be undeleted.")
+  private boolean deleted;
+
+  @Option(
+      names = "--purge",
+      description = "Remove a deleted topic for good. With --delete: do both.")
+  private boolean purge;
+
+  @Option(
+      names = "--topic-id",
+      paramLabel = "ID",
+      description = "With --undelete or --purge: the deleted topic, if several have the same name.")
+  private @Nullable String topicId;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Do not ask for confirmation.")
+  private boolean agreed;
+
+  private final Console console;
+
+  public TopicsCommand(Console console) {
+    this.console = console;
+  }
+
   static final class Action {
     @Option(names = "--create", description = "Create the topic.")
     private boolean create;
@@ -174,8 +209,19 @@ public final class TopicsCommand extends RitsemCommand {
     @Option(names = "--empty", description = "Delete all records of the topic.")
     private boolean empty;
 
-    @Option(names = "--delete", description = "Delete the topic and its records.")
+    @Option(
+        names = "--delete",
+        description = "Delete the topic. By default, it can be undeleted for a day.")
     private boolean delete;
+
+    @Option(
+        names = "--undelete",
+        description = "Bring a deleted topic back, with its records, configs and group offsets.")
+    private boolean undelete;
+
+    boolean isGiven() {
+      return create || list || describe || alter || empty || delete || undelete;
+    }
   }
 
   @Override
@@ -184,6 +230,8 @@ public final class TopicsCommand extends RitsemCommand {
     try (ClusterSession session = ClusterSession.open(connection)) {
       if (action.create) {
         create(session);
+      } else if (action.list && deleted) {
+        deletedTopics(session).list(findDeleted(session));
       } else if (action.list) {
         list(session);
       } else if (action.describe) {
@@ -193,7 +241,11 @@ public final class TopicsCommand extends RitsemCommand {
       } else if (action.empty) {
         empty(session);
       } else if (action.delete) {
-        delete(session);
+        return delete(session);
+      } else if (action.undelete) {
+        return deletedTopics(session).undelete(requireDeleted(session));
+      } else {
+        return purge(session);
       }
     }
     return ExitCode.OK;
@@ -219,6 +271,17 @@ public final class TopicsCommand extends RitsemCommand {
         "--partitions requires --create or --alter",
         action.create || action.alter);
     requireAction(filters, "partition and override filters require --describe", action.describe);
+    requireAction(
+        !action.isGiven(),
+        "specify one of --create, --list, --describe, --alter, --empty, --delete, --undelete and --purge",
+        purge);
+    requireAction(
+        purge, "--purge can be combined only with --delete", action.delete || !action.isGiven());
+    requireAction(deleted, "--deleted requires --list", action.list);
+    requireAction(
+        topicId != null,
+        "--topic-id requires --undelete, or --purge without --delete",
+        action.undelete || !action.isGiven());
   }
 
   private static void requireAction(boolean isGiven, String message, boolean fitsAction) {
@@ -483,21 +546,96 @@ public final class TopicsCommand extends RitsemCommand {
         });
   }
 
-  private void delete(ClusterSession session) {
+  private int delete(ClusterSession session) {
+    List<String> names = changed(session);
+    if (!isAgreed(purge ? "Delete and purge" : "Delete", names)) {
+      return ExitCode.FAILED;
+    }
+    Set<String> done = new HashSet<>();
     change(
         session,
+        names,
         name -> {
-          session.request(admin -> admin.deleteTopic(name));
-          output.report(
-              "Deleted topic %s.".formatted(name),
-              new JsonObject().with("topic", name).with("result", "deleted"));
+          if (purge) {
+            deletedTopics(session).deleteAndPurge(name);
+          } else {
+            session.request(admin -> admin.deleteTopic(name));
+            output.report(
+                "Deleted topic %s.".formatted(name),
+                new JsonObject().with("topic", name).with("result", "deleted"));
+            done.add(name);
+          }
         });
+    if (!done.isEmpty() && output.isTable()) {
+      deletedTopics(session).explainUndo(named(), done);
+    }
+    return ExitCode.OK;
+  }
+
+  private int purge(ClusterSession session) {
+    List<DeletedTopicListing> topics = requireDeleted(session);
+    if (!isAgreed("Purge", topics.stream().map(DeletedTopicListing::name).toList())) {
+      return ExitCode.FAILED;
+    }
+    deletedTopics(session).purge(topics);
+    return ExitCode.OK;
+  }
+
+  /** A regular expression may select more than the person at the terminal expects. */
+  private boolean isAgreed(String verb, List<String> names) {
+    if (agreed || !console.isTyped() || topic == null || isName(topic) || names.isEmpty()) {
+      return true;
+    }
+    names.forEach(name -> err().println("  " + name));
+    boolean isAgreed =
+        console
+            .confirm(err(), "%s %s?".formatted(verb, Plural.of(names.size(), "topic")))
+            .orElse(false);
+    if (!isAgreed) {
+      err().println("Nothing was changed.");
+    }
+    return isAgreed;
+  }
+
+  private DeletedTopicActions deletedTopics(ClusterSession session) {
+    return new DeletedTopicActions(session, output, out());
+  }
+
+  private List<DeletedTopicListing> findDeleted(ClusterSession session) {
+    Predicate<String> selected = topic == null ? name -> true : selection(topic);
+    return session.request(Admin::listDeletedTopics).stream()
+        .filter(one -> selected.test(one.name()))
+        .filter(one -> topicId == null || one.topicId().toString().equals(topicId))
+        .toList();
+  }
+
+  private List<DeletedTopicListing> requireDeleted(ClusterSession session) {
+    String wanted = topicId == null ? named() : topicId;
+    List<DeletedTopicListing> found = findDeleted(session);
+    if (found.isEmpty() && !ifExists) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "no deleted topic matches '%s'; it may have been purged. '%s' shows those that are left"
+              .formatted(wanted, Launcher.commandLine("topics", "--list", "--deleted")));
+    }
+    return found;
+  }
+
+  /**
+   * The topics to change. A name can be that of an internal topic, but an expression selects none.
+   */
+  private List<String> changed(ClusterSession session) {
+    named();
+    excludeInternal = true;
+    return selected(session);
   }
 
   private void change(ClusterSession session, Consumer<String> change) {
-    named();
-    excludeInternal = true; // for regular expressions; a name can be that of an internal topic
-    for (String name : selected(session)) {
+    change(session, changed(session), change);
+  }
+
+  private void change(ClusterSession session, List<String> names, Consumer<String> change) {
+    for (String name : names) {
       try {
         change.accept(name);
       } catch (UnknownTopicOrPartitionException e) {

@@ -46,6 +46,7 @@ import dev.ritsem.broker.metadata.topic.TopicRequest.AlterPartitions;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.broker.metadata.topic.TopicResult;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -81,7 +82,7 @@ public final class ClusterFixture {
             configRules(new FewConfigs(brokerValues)),
             registered -> alive.contains(registered.incarnation()),
             new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
-            new ClockAndRandomness(SystemClock.INSTANCE, ids, random));
+            new ClockAndRandomness(new ManualClock(1_700_000_000_000L), ids, random));
     commit(core.start(image, CLUSTER_ID, new BrokerId(0)));
   }
 
@@ -91,7 +92,8 @@ public final class ClusterFixture {
   }
 
   public static ControllerSettings settings() {
-    return new ControllerSettings(3, 1, true, 1_000, ElectionSettings.of(Settings.defaults()));
+    return new ControllerSettings(
+        3, 1, true, 86_400_000, 2 << 20, 1_000, ElectionSettings.of(Settings.defaults()));
   }
 
   /** A cluster of active brokers 0, 1, … without racks. */
@@ -115,15 +117,20 @@ public final class ClusterFixture {
 
   /** A decision that needs no request; its reply is how many partitions it changes. */
   public ControllerResult<Integer> due(String periodic) {
-    SubjectControl.Periodic due =
-        core.periodic().stream()
-            .filter(one -> one.name().equals(periodic))
-            .findFirst()
-            .orElseThrow();
-    List<MetadataEvent> events = due.decision().apply(image);
+    List<MetadataEvent> events = eventsOf(periodic);
     return new ControllerResult<>(
         events,
         events.stream().mapToInt(event -> ((PartitionsChanged) event).changes().size()).sum());
+  }
+
+  /** The events of a decision that needs no request. */
+  public List<MetadataEvent> eventsOf(String periodic) {
+    return core.periodic().stream()
+        .filter(one -> one.name().equals(periodic))
+        .findFirst()
+        .orElseThrow()
+        .decision()
+        .apply(image);
   }
 
   public BrokerRegistration register(int id, @Nullable String rack) {

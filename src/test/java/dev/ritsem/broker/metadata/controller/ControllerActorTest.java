@@ -755,7 +755,14 @@ class ControllerActorTest {
   private ActorRef<ControllerActor.Command> spawnIn(
       ControllerDeployment deployment, int snapshotEvery, ImagePublisher to) {
     ControllerSettings settings =
-        new ControllerSettings(1, 1, true, snapshotEvery, ElectionSettings.of(Settings.defaults()));
+        new ControllerSettings(
+            1,
+            1,
+            true,
+            86_400_000,
+            2 << 20,
+            snapshotEvery,
+            ElectionSettings.of(Settings.defaults()));
     ControllerCore core =
         MetadataSubjects.control(
             settings,

@@ -245,7 +245,8 @@ class ControllerOnLocalJournalTest {
       Random random = Seeds.random(life);
       this.incarnation = new UUID(life, life);
       ControllerSettings settings =
-          new ControllerSettings(1, 1, true, 7, ElectionSettings.of(Settings.defaults()));
+          new ControllerSettings(
+              1, 1, true, 86_400_000, 2 << 20, 7, ElectionSettings.of(Settings.defaults()));
       ControllerCore core =
           MetadataSubjects.control(
               settings,

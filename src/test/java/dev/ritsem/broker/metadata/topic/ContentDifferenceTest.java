@@ -237,7 +237,7 @@ class ContentDifferenceTest {
     ContentDifference difference = new ContentDifference(OFFSETS, List.of(-1L), many, true);
 
     assertThat(
-            new PartitionRecovery(List.of(), 0, false, List.of(), 0, 0, null, difference)
+            new PartitionRecovery(List.of(), 0, false, List.of(), 0, 0, null, difference, null)
                 .storedBytesMax())
         .isGreaterThan(100L * CborFields.NUMBER_BYTES_MAX);
   }

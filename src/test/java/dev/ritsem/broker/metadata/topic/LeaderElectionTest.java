@@ -71,7 +71,9 @@ class LeaderElectionTest {
             Map.of("leader.imbalance.per.broker.percentage", new Settings.Given("50", "test")));
     cluster =
         ClusterFixture.ofBrokers(
-            3, new ControllerSettings(3, 1, true, 1_000, ElectionSettings.of(halfElsewhere)));
+            3,
+            new ControllerSettings(
+                3, 1, true, 86_400_000, 2 << 20, 1_000, ElectionSettings.of(halfElsewhere)));
     cluster.assigned("a", 0, 1, 2);
     cluster.assigned("b", 0, 2, 1);
     restart(0);

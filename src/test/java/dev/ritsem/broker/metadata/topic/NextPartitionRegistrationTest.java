@@ -350,7 +350,7 @@ class NextPartitionRegistrationTest {
       LogReport... reports) {
     return partition.with(
         List.of(),
-        new PartitionRecovery(candidates, 0, comparing, List.of(reports), 0, 0, null, null),
+        new PartitionRecovery(candidates, 0, comparing, List.of(reports), 0, 0, null, null, null),
         List.of());
   }
 

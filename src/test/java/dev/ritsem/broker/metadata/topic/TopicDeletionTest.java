@@ -126,7 +126,8 @@ class TopicDeletionTest {
   void rejectsAllTopicsIfDeletionIsDisabled() {
     ClusterFixture fixed =
         new ClusterFixture(
-            new ControllerSettings(1, 1, false, 1_000, ElectionSettings.of(Settings.defaults())),
+            new ControllerSettings(
+                1, 1, false, 86_400_000, 2 << 20, 1_000, ElectionSettings.of(Settings.defaults())),
             1);
     fixed.start(0, null);
     fixed.created("a", 1, 1);
@@ -174,6 +175,9 @@ class TopicDeletionTest {
     assertThat(refused.message()).contains("topic orders");
 
     assertThat(delete(TopicRef.named("orders"))).allMatch(TopicResult::succeeded);
+    assertThat(delete(TopicRef.named("__remote_log_metadata"))).noneMatch(TopicResult::succeeded);
+
+    cluster.apply(new DeletedTopicEvent.TopicPurged(orders.id()));
     assertThat(delete(TopicRef.named("__remote_log_metadata"))).allMatch(TopicResult::succeeded);
   }
 

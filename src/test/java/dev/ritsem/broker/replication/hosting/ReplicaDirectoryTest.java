@@ -731,11 +731,13 @@ class ReplicaDirectoryTest {
     before(OLD);
     disk.lose(Path.of("/data/topic-0/00000000000000000000.log"));
     ReplicaDirectory home = home(disk, "/data");
-    Log log = open(home, OLD, FOLLOWER);
+    ReplicaHandle replica = handle(home, OLD);
+    Log log = home.open(replica, FOLLOWER).toCompletableFuture().join();
+    ReplicaHandles.opened(replica, log);
     assertThat(log.integrity().isShort()).isTrue();
 
     log.close();
-    home.close(List.of(log), /* allClosed= */ true, 2);
+    home.close(List.of(replica), /* allClosed= */ true, 2);
 
     assertThat(disk.files()).noneMatch(file -> file.endsWith(".kafka_cleanshutdown"));
   }

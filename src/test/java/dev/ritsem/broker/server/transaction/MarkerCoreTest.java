@@ -12,6 +12,8 @@ import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.UnfenceBroker;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.CoreController;
+import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.MarkerOfPartition;
+import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.RecordMarkers;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.TopicRef;
 import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
@@ -139,7 +141,7 @@ class MarkerCoreTest {
   }
 
   @Test
-  void aPartitionThatWasDeletedIsDone() {
+  void aPartitionThatWasDeletedIsDoneWhenTheImageHasItsMarker() {
     PendingMarkers markers = markers("a", 5, partitions(2));
     core.send(markers, nowMs);
     Steps sent = steps();
@@ -151,6 +153,17 @@ class MarkerCoreTest {
     nowMs = core.nextDeadlineMs();
     assertThat(steps()).isEqualTo(new Steps(List.of(), List.of(), true));
     core.versionKnown(controller.image().version());
+    passTimeInVain(5_000);
+    List<MarkerOfPartition> unrecorded = core.takeUnrecorded();
+    assertThat(unrecorded)
+        .extracting(MarkerOfPartition::marker)
+        .containsExactly(markers.end(), markers.end());
+    passTimeInVain(5_000);
+    assertThat(core.takeUnrecorded()).as("one request at a time").isEmpty();
+    core.recordingEnded();
+    assertThat(core.takeUnrecorded()).as("the request has failed").isEqualTo(unrecorded);
+    controller.ask(new RecordMarkers(unrecorded));
+    core.imageChanged(controller.image());
     List<PendingMarkers> done = new ArrayList<>();
     while (done.isEmpty()) {
       nowMs = core.nextDeadlineMs();

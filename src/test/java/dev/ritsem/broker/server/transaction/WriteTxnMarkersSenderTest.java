@@ -18,15 +18,18 @@ import dev.ritsem.broker.coordinator.transaction.TransactionStateMachine;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.controller.CoreController;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
-import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ConfirmVersion;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.NewTopic;
 import dev.ritsem.broker.metadata.topic.ReplicaAssignment;
 import dev.ritsem.broker.metadata.topic.TopicRef;
 import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.testing.TestActors;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -91,7 +94,7 @@ class WriteTxnMarkersSenderTest {
             actors.system(),
             images,
             this::respond,
-            () -> controller.ask(new ConfirmVersion()).whenComplete(this::named),
+            new ObservedController(),
             SystemClock.INSTANCE,
             DispatcherSelector.defaultDispatcher());
     sender.reportTo(
@@ -158,11 +161,16 @@ class WriteTxnMarkersSenderTest {
   }
 
   @Test
-  void aDeletedTopicNeedsNoMarkers() throws Exception {
+  void theMetadataKeepTheMarkersOfADeletedTopic() throws Exception {
     controller.ask(new DeleteTopics(List.of(TopicRef.named("t")), null));
     sender.send(markers(OF_FIRST, OF_SECOND));
     next(notified);
     assertThat(sent).isEmpty();
+    assertThat(
+            Objects.requireNonNull(DeletedTopicsImage.of(controller.image()).findLast("t"))
+                .topic()
+                .partitions())
+        .allSatisfy(partition -> assertThat(partition.deletion().markers()).hasSize(1));
   }
 
   private CompletionStage<ApiMessage> respond(
@@ -210,8 +218,17 @@ class WriteTxnMarkersSenderTest {
     }
   }
 
-  private void named(@Nullable Long version, @Nullable Throwable failure) {
-    versions.add(Objects.requireNonNull(version));
+  private final class ObservedController implements Controller {
+    @Override
+    public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+      return controller
+          .ask(request, timeout)
+          .whenComplete((response, failure) -> {
+            if (response instanceof Long version) {
+              versions.add(version);
+            }
+          });
+    }
   }
 
   private static PendingMarkers markers(TopicPartition... partitions) {

@@ -1,7 +1,6 @@
 package dev.ritsem.broker.coordinator.group.offset;
 
 import dev.ritsem.base.ErrorCode;
-import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.time.Clock;
@@ -20,6 +19,7 @@ import dev.ritsem.broker.coordinator.group.record.RepeatedGroupId;
 import dev.ritsem.broker.coordinator.group.type.CommitValidator;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.broker.coordinator.group.type.PartitionCommitValidator;
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -44,6 +44,7 @@ public final class GroupOffsets {
   private final String groupId;
   private final OffsetSettings settings;
   private OffsetsState state;
+  private ClusterImage topics = ClusterImage.EMPTY;
 
   /** Whether the state has a commit whose append has an unknown result; not logged. */
   private boolean inDoubt;
@@ -66,7 +67,7 @@ public final class GroupOffsets {
   /** The committed offset of each partition. */
   public SortedMap<TopicPartition, Long> committedOffsets() {
     SortedMap<TopicPartition, Long> committed = new TreeMap<>();
-    for (Entry entry : state.committed().values()) {
+    for (Entry entry : saved().visible()) {
       committed.put(entry.partition(), entry.offset().offset());
     }
     return committed;
@@ -84,6 +85,14 @@ public final class GroupOffsets {
       long nowMs,
       StateMachineOutput<GroupEvent> output) {
     output.requireMemory(growthBy(request));
+    if (saveEndangered(request, output)) {
+      // The batch of a transaction cannot have these records. Clients retry after this error.
+      output.answer(
+          request.reply(),
+          Collections.nCopies(request.partitions().size(), ErrorCode.COORDINATOR_LOAD_IN_PROGRESS),
+          failure -> Collections.nCopies(request.partitions().size(), failure));
+      return;
+    }
     List<ErrorCode> errors = checked(request, validator, nowMs, output);
     long expireTimestampMs =
         request.retentionMs() < 0
@@ -107,6 +116,40 @@ public final class GroupOffsets {
           inDoubt |= takesEffect && state.nextOrder() >= orderAfter;
           return Collections.nCopies(request.partitions().size(), failure);
         });
+  }
+
+  /**
+   * Saves the offsets of deleted topics that a commit would replace. Returns whether there are any,
+   * or some in an open transaction, which must end first. Usually {@link OffsetExpiry} has saved
+   * them long before.
+   */
+  private boolean saveEndangered(CommitOffsets request, StateMachineOutput<GroupEvent> output) {
+    int count = 0;
+    boolean awaitsTransaction = false;
+    for (CommitOffsets.Partition one : request.partitions()) {
+      TopicPartition partition = new TopicPartition(one.topic(), one.partition());
+      awaitsTransaction |= saved().endangersOpen(partition, one.topicId());
+      Entry entry = saved().endangeredBy(partition, one.topicId());
+      if (entry != null && (count++ == 0 || fitsBatch(entry, output))) {
+        output.append(SavedOffsets.saving(groupId, entry, entry.offset().topicId()));
+      }
+    }
+    return count > 0 || awaitsTransaction;
+  }
+
+  /** Whether the batch has room to save an offset and to remove the original. */
+  boolean fitsBatch(Entry entry, StateMachineOutput<GroupEvent> output) {
+    long keyBytes = (long) RepeatedGroupId.storedBytes(groupId) + REST_OF_KEY_BYTES;
+    return output.fitsBatch(2, 3 * keyBytes + 3L * entry.offset().metadata().length());
+  }
+
+  /** Sets the topics that exist or can be undeleted. */
+  void topicsAre(ClusterImage image) {
+    topics = image;
+  }
+
+  SavedOffsets saved() {
+    return new SavedOffsets(state, topics);
   }
 
   /** The commits of a running consumer replace its earlier ones, and add nothing. */
@@ -253,9 +296,8 @@ public final class GroupOffsets {
           offsets.add(PartitionOffset.none(number, ErrorCode.NONE));
           continue;
         }
-        Entry entry = state.committed().get(new TopicPartition(topic.name(), number));
-        boolean counts = entry != null && hasTopicId(entry, topic.topicId());
-        offsets.add(fetched(topic.name(), number, counts ? entry : null, request.requireStable()));
+        Entry entry = saved().find(new TopicPartition(topic.name(), number), topic.topicId());
+        offsets.add(fetched(topic.name(), number, entry, request.requireStable()));
       }
       answer.add(new TopicOffsets(topic.name(), topic.topicId(), offsets));
     }
@@ -266,7 +308,7 @@ public final class GroupOffsets {
     List<TopicOffsets> answer = new ArrayList<>();
     List<PartitionOffset> ofTopic = new ArrayList<>();
     Entry last = null;
-    for (Entry entry : state.committed().values()) {
+    for (Entry entry : saved().visible()) {
       String topic = entry.partition().topic();
       if (last != null && !last.partition().topic().equals(topic)) {
         answer.add(new TopicOffsets(last.partition().topic(), last.offset().topicId(), ofTopic));
@@ -294,14 +336,6 @@ public final class GroupOffsets {
         number, offset.offset(), offset.leaderEpoch(), offset.metadata(), ErrorCode.NONE);
   }
 
-  /** Whether an offset was committed for this topic id, as far as both are known. */
-  private static boolean hasTopicId(Entry entry, TopicId topicId) {
-    TopicId committed = entry.offset().topicId();
-    return committed.equals(TopicId.ZERO)
-        || topicId.equals(TopicId.ZERO)
-        || committed.equals(topicId);
-  }
-
   /**
    * Deletes some offsets.
    *
@@ -316,7 +350,7 @@ public final class GroupOffsets {
       if (subscribed.test(partition.topic())) {
         errors.add(ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
       } else {
-        remove(partition, output);
+        saved().keysOfExisting(partition).forEach(key -> remove(key, output));
         errors.add(ErrorCode.NONE);
       }
     }

@@ -10,22 +10,25 @@ import dev.ritsem.broker.coordinator.group.offset.OffsetsState.EntryId;
 import dev.ritsem.broker.coordinator.group.record.CommittedOffset;
 import dev.ritsem.broker.coordinator.group.record.GroupEvent;
 import dev.ritsem.broker.coordinator.group.type.CommitValidator;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The expiry of a group's offsets: removes those whose retention is over (KIP-211) and those of
- * deleted topics. Offsets in use are kept: of topics that a member subscribes to, and of partitions
- * in an open transaction.
+ * purged topics. Offsets in use are kept: of topics that a member subscribes to, and of partitions
+ * in an open transaction. Those of topics that can be undeleted become {@link SavedOffsets}.
  *
- * <p>A topic counts as deleted if it was in an earlier metadata image and is not in the newest. A
+ * <p>A topic counts as purged if it was in an earlier metadata image and is not in the newest. A
  * topic that never was in an image may just be new, because this broker's metadata can be older
- * than the commit. If the offset has a topic id, the topic counts as deleted when it is still
- * unknown after a whole check interval: it was deleted while another broker was the coordinator.
+ * than the commit. If the offset has a topic id, the topic counts as purged when it is still
+ * unknown after a whole check interval: it was purged while another broker was the coordinator.
  */
 public final class OffsetExpiry {
   /** Maximum number of removals in one batch of the log. */
@@ -34,18 +37,21 @@ public final class OffsetExpiry {
   /** Each removal repeats the group ID, which may be long. */
   private static final int ID_CHARACTERS_AT_ONCE = 100_000;
 
-  /** An {@link EntryId} in the queue, without the name of its topic. */
-  private static final int NOTED_BYTES = 70;
+  /** A {@link Noted} in the queue, without the name of its topic. */
+  private static final int NOTED_BYTES = 90;
 
   private final GroupOffsets offsets;
   private final OffsetSettings settings;
-  private final Deque<EntryId> ofDeletedTopics = Shrinking.deque();
+  private final Deque<Noted> ofDeletedTopics = Shrinking.deque();
   private long notedBytes;
-  private @Nullable TopicsImage topics;
+  private @Nullable ClusterImage topics;
   private boolean hasMembers;
 
   /** When this coordinator last saw members. Only the records of classic groups have that time. */
   private long membersSeenMs = Long.MIN_VALUE;
+
+  /** An offset of a topic that was deleted or purged. */
+  private record Noted(EntryId entry, TopicId topicId) {}
 
   public OffsetExpiry(GroupOffsets offsets, OffsetSettings settings) {
     this.offsets = offsets;
@@ -61,7 +67,7 @@ public final class OffsetExpiry {
   }
 
   /**
-   * Removes expired offsets.
+   * Removes expired offsets, and moves those of undeleted topics back.
    *
    * @return false if there are more to remove
    */
@@ -70,9 +76,14 @@ public final class OffsetExpiry {
     Predicate<String> subscribed = validator.subscribedTopics();
     int removed = 0;
     for (Entry entry : offsets.state().committed().values()) {
-      if (isExpired(entry, validator, subscribed, nowMs)) {
-        if (removed == removalsAtOnce()) {
+      boolean isExpired = isExpired(entry, validator, subscribed, nowMs);
+      if (isExpired || offsets.saved().canMoveBack(entry)) {
+        if (removed == removalsAtOnce()
+            || (removed > 0 && !isExpired && !offsets.fitsBatch(entry, output))) {
           return false;
+        }
+        if (!isExpired) {
+          output.append(SavedOffsets.movingBack(offsets.groupId(), entry));
         }
         offsets.remove(entry.partition(), output);
         removed++;
@@ -88,12 +99,16 @@ public final class OffsetExpiry {
 
   private boolean isExpired(
       Entry entry, CommitValidator validator, Predicate<String> subscribed, long nowMs) {
-    if (isLongUnknown(entry, nowMs)) {
+    if (offsets.saved().isOfDeleted(entry)) {
+      return false;
+    }
+    if (isLongUnknown(entry, nowMs) || offsets.saved().isReplaced(entry)) {
       return true;
     }
+    TopicPartition partition = SavedOffsets.partitionOf(entry.partition());
     return isRetentionOver(entry.offset(), validator, nowMs)
-        && !subscribed.test(entry.partition().topic())
-        && !offsets.state().isOpen(entry.partition());
+        && !subscribed.test(partition.topic())
+        && !offsets.state().isOpen(partition);
   }
 
   private boolean isRetentionOver(CommittedOffset offset, CommitValidator validator, long nowMs) {
@@ -110,7 +125,7 @@ public final class OffsetExpiry {
     TopicId topicId = entry.offset().topicId();
     return topics != null
         && !topicId.equals(TopicId.ZERO)
-        && topics.find(topicId) == null
+        && DeletedTopicsImage.findUnpurged(topics, topicId) == null
         && nowMs - entry.offset().commitTimestampMs() >= settings.retentionCheckIntervalMs();
   }
 
@@ -119,9 +134,10 @@ public final class OffsetExpiry {
    *
    * @return whether there are any
    */
-  public boolean topicsChanged(TopicsImage next) {
-    TopicsImage before = topics;
+  public boolean topicsChanged(ClusterImage next) {
+    ClusterImage before = topics;
     topics = next;
+    offsets.topicsAre(next);
     if (before != null) {
       OffsetsState state = offsets.state();
       note(state.committed().values(), before, next);
@@ -131,15 +147,15 @@ public final class OffsetExpiry {
   }
 
   /** Entries are ordered by topic, so each topic is looked up once. */
-  private void note(Collection<Entry> entries, TopicsImage before, TopicsImage next) {
+  private void note(Collection<Entry> entries, ClusterImage before, ClusterImage next) {
     Entry last = null;
-    boolean deleted = false;
+    TopicId deleted = null;
     for (Entry entry : entries) {
       if (last == null || !isOfSameTopic(entry, last)) {
-        deleted = isDeleted(entry, before, next);
+        deleted = deletedTopicOf(entry, before, next);
       }
-      if (deleted) {
-        ofDeletedTopics.add(EntryId.of(entry));
+      if (deleted != null) {
+        ofDeletedTopics.add(new Noted(EntryId.of(entry), deleted));
         notedBytes += bytesToNote(entry.partition());
       }
       last = entry;
@@ -160,20 +176,24 @@ public final class OffsetExpiry {
         && entry.offset().topicId().equals(other.offset().topicId());
   }
 
-  private static boolean isDeleted(Entry entry, TopicsImage before, TopicsImage next) {
+  /** The topic of an offset if it has just been deleted or purged; otherwise null. */
+  private static @Nullable TopicId deletedTopicOf(
+      Entry entry, ClusterImage before, ClusterImage next) {
     TopicId topicId = entry.offset().topicId();
     if (topicId.equals(TopicId.ZERO)) {
-      TopicImage was = before.find(entry.partition().topic());
+      TopicImage was = TopicsImage.of(before).find(entry.partition().topic());
       if (was == null) {
-        return false;
+        return null;
       }
       topicId = was.id();
     }
-    return before.find(topicId) != null && next.find(topicId) == null;
+    boolean isDeleted =
+        TopicsImage.of(before).find(topicId) != null && TopicsImage.of(next).find(topicId) == null;
+    return isDeleted || DeletedTopicsImage.wasPurged(topicId, before, next) ? topicId : null;
   }
 
   /**
-   * Removes a limited number of offsets of deleted topics.
+   * Saves or removes a limited number of offsets of deleted topics.
    *
    * @return whether there are more to remove
    */
@@ -181,14 +201,35 @@ public final class OffsetExpiry {
     int count = Math.min(REMOVALS_AT_ONCE, ofDeletedTopics.size());
     int removed = 0;
     for (int i = 0; i < count && removed < removalsAtOnce(); i++) {
-      EntryId noted = ofDeletedTopics.remove();
-      notedBytes -= bytesToNote(noted.partition());
+      Noted noted = ofDeletedTopics.element();
+      Entry committed = offsets.state().committed().get(noted.entry().partition());
+      if (removed > 0 && committed != null && !offsets.fitsBatch(committed, output)) {
+        break;
+      }
+      ofDeletedTopics.remove();
+      notedBytes -= bytesToNote(noted.entry().partition());
       // The topic may have been created again, with a newer offset.
-      if (offsets.state().contains(noted)) {
-        offsets.remove(noted.partition(), output);
+      if (offsets.state().contains(noted.entry())) {
+        saveOrRemove(noted, committed, output);
         removed++;
       }
     }
     return !ofDeletedTopics.isEmpty();
+  }
+
+  private void saveOrRemove(
+      Noted noted, @Nullable Entry committed, StateMachineOutput<GroupEvent> output) {
+    TopicPartition partition = noted.entry().partition();
+    if (DeletedTopicsImage.findUnpurged(Objects.requireNonNull(topics), noted.topicId()) == null) {
+      offsets.remove(partition, output);
+    } else if (committed != null
+        && noted.entry().isOf(committed)
+        && !SavedOffsets.isSaved(partition)) {
+      output.append(SavedOffsets.saving(offsets.groupId(), committed, noted.topicId()));
+      // A tombstone would also remove the offset of an open transaction, which may still commit.
+      if (!offsets.state().isOpen(partition)) {
+        offsets.remove(partition, output);
+      }
+    }
   }
 }

@@ -9,6 +9,7 @@ import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetCommitted;
 import dev.ritsem.broker.coordinator.group.record.RepeatedGroupId;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,12 @@ record OffsetsState(
     return producers.get(partition) != null;
   }
 
+  /** The offsets of a partition in open transactions. */
+  Stream<Entry> openOffsets(TopicPartition partition) {
+    return producersOf(partition).values().stream()
+        .map(id -> Objects.requireNonNull(offsetsOf(id).get(partition)));
+  }
+
   private PersistentMap<Long, Long> producersOf(TopicPartition partition) {
     return Objects.requireNonNullElse(producers.get(partition), PersistentMap.empty());
   }
@@ -88,8 +95,7 @@ record OffsetsState(
   /** Whether this commit is still the newest of its partition, or is in an open transaction. */
   boolean contains(EntryId entry) {
     return entry.isOf(committed.get(entry.partition()))
-        || producersOf(entry.partition()).values().stream()
-            .anyMatch(id -> entry.isOf(offsetsOf(id).get(entry.partition())));
+        || openOffsets(entry.partition()).anyMatch(entry::isOf);
   }
 
   /** How much a commit adds to {@link #heapBytes}; negative if it replaces a larger one. */

@@ -29,4 +29,10 @@ public record CommittedOffset(
   public boolean hasExpireTimestamp() {
     return expireTimestampMs != BY_RETENTION;
   }
+
+  /** The same with the id of its topic, which Apache Kafka may have left out. */
+  public CommittedOffset ofTopic(TopicId id) {
+    return new CommittedOffset(
+        offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, id);
+  }
 }

@@ -98,7 +98,7 @@ public final class ShareGroup extends ModernGroup<ShareMember, ShareGroupState>
       states.fenced(fenced, output);
     } else if (request instanceof ListShareState list) {
       requirePresent();
-      output.answer(list.reply(), core.state().initialized());
+      output.answer(list.reply(), core.visiblePartitions());
     } else if (request instanceof ResetShareState reset) {
       requireNoMembers();
       states.reset(reset, nowMs, output);

@@ -12,11 +12,13 @@ import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.ShareGroupTarg
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.ShareGroupTargetAssignmentMetadata;
 import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +39,17 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
 
   TopicsImage topics() {
     return TopicsImage.of(image);
+  }
+
+  ClusterImage image() {
+    return image;
+  }
+
+  /** The partitions with state that clients may see: not those of deleted topics. */
+  Map<TopicId, TopicPartitions> visiblePartitions() {
+    Map<TopicId, TopicPartitions> visible = new LinkedHashMap<>(state().initialized());
+    visible.keySet().removeIf(DeletedTopicsImage.of(image)::contains);
+    return visible;
   }
 
   void imageIs(ClusterImage next) {

@@ -15,8 +15,8 @@ import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateDel
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateFenced;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -229,17 +229,16 @@ final class SharePartitionStates {
     output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
   }
 
-  /** Forgets deleted topics, but not those that this broker does not know yet. */
+  /** Forgets purged topics, but not those that this broker does not know yet. */
   void topicsChanged(ClusterImage image, StateMachineOutput<GroupEvent> output) {
-    TopicsImage before = core.topics();
+    ClusterImage before = core.image();
     core.imageIs(image);
     Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
     Map<TopicId, TopicPartitions> initialized = new HashMap<>(core.state().initialized());
     Map<TopicId, String> deleting = new HashMap<>(core.state().deleting());
     boolean changed = false;
     for (Map<TopicId, ?> topics : List.of(initializing, initialized, deleting)) {
-      changed |=
-          topics.keySet().removeIf(id -> before.find(id) != null && core.topics().find(id) == null);
+      changed |= topics.keySet().removeIf(id -> DeletedTopicsImage.wasPurged(id, before, image));
     }
     if (changed) {
       write(initializing, initialized, deleting, output);

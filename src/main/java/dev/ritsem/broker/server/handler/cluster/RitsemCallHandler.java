@@ -53,6 +53,11 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
     this.threads = threads;
   }
 
+  /** The threads on which an account's calls run, for their later steps. */
+  public Executor threadsOf(String account) {
+    return threads.of(account);
+  }
+
   /**
    * Registers a call. A user has only a few of each kind in work; see {@link ResponseTurns}.
    *
@@ -62,10 +67,24 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
    */
   public <Q, R> RitsemCallHandler addAsync(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
+    return addInTurn(call, answer, (envelope, caller) -> authorizedUser(call, envelope, caller));
+  }
+
+  /** Like {@link #addAsync}, for a call whose answer checks the ACL on each topic itself. */
+  public <Q, R> RitsemCallHandler addForTopics(
+      RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
+    return addInTurn(
+        call, answer, (envelope, caller) -> EnvelopeUser.access(envelope, caller.access()));
+  }
+
+  private <Q, R> RitsemCallHandler addInTurn(
+      RitsemCall<Q, R> call,
+      BiFunction<Q, RequestAccess, CompletionStage<R>> answer,
+      BiFunction<EnvelopeRequestData, RequestContext, RequestAccess> users) {
     return register(
         call,
         (envelope, caller, reply) -> {
-          RequestAccess user = authorizedUser(call, envelope, caller);
+          RequestAccess user = users.apply(envelope, caller);
           RequestHandler<EnvelopeRequestData> inTurn =
               (request, context, turn) -> send(onThreads(call, answer, request, user, turn), turn);
           turns.around(user.account(), call.name(), inTurn).handle(envelope, caller, reply);

@@ -4,11 +4,14 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.CatchUp;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.role.LeaderClaim;
+import dev.ritsem.broker.security.access.RequestAccess;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +27,7 @@ import java.util.function.Function;
 public final class CoordinatorConfirmation {
   private final BrokerId self;
   private final ImagePublisher images;
+  private final Controller controller;
   private final Function<LeaderClaim, CompletionStage<Void>> witnesses;
 
   /**
@@ -33,7 +37,9 @@ public final class CoordinatorConfirmation {
   public CoordinatorConfirmation(
       BrokerId self,
       ImagePublisher images,
+      Controller controller,
       Function<LeaderClaim, CompletionStage<Void>> witnesses) {
+    this.controller = controller;
     this.self = self;
     this.images = images;
     this.witnesses = witnesses;
@@ -58,6 +64,15 @@ public final class CoordinatorConfirmation {
     return witnesses
         .apply(claim)
         .handle((confirmed, failure) ->
+            failure == null ? ErrorCode.NONE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  }
+
+  /** Brings this broker's image up to date. Completes with a retriable error, or with NONE. */
+  CompletionStage<ErrorCode> catchUp(RequestAccess client) {
+    return client
+        .asClientOf(controller)
+        .ask(new CatchUp())
+        .handle((version, failure) ->
             failure == null ? ErrorCode.NONE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   }
 }

@@ -8,6 +8,7 @@ import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.TopicOffsets;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRef;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -66,7 +68,7 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
     short version = context.version();
     boolean many = version >= FIRST_VERSION_WITH_GROUPS;
     List<OffsetFetchRequestGroup> requested = many ? request.groups() : List.of(onlyGroup(request));
-    Map<Integer, CompletionStage<ErrorCode>> confirmed = new HashMap<>();
+    Confirmations confirmed = new Confirmations(context.access());
     NamedGroups.of(
             requested.stream().map(OffsetFetchRequestGroup::groupId).toList(),
             context.access(),
@@ -127,6 +129,35 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
     return false;
   }
 
+  /** The confirmations that the groups of a request share. */
+  private final class Confirmations {
+    private final RequestAccess access;
+    private final Map<Integer, CompletionStage<ErrorCode>> byPartition = new HashMap<>();
+    private @Nullable CompletionStage<ErrorCode> caughtUp;
+
+    Confirmations(RequestAccess access) {
+      this.access = access;
+    }
+
+    CompletionStage<ErrorCode> ofCoordinator(String groupId) {
+      return byPartition.computeIfAbsent(groups.partitionFor(groupId), confirmation::confirm);
+    }
+
+    /**
+     * The consumer may know that a topic was undeleted, while this broker does not. It would take
+     * the hidden offsets for missing ones, and reset its position.
+     */
+    CompletionStage<ErrorCode> ofDeletion(List<String> topics) {
+      if (caughtUp == null) {
+        caughtUp = confirmation.catchUp(access);
+      }
+      return caughtUp.thenApply(error ->
+          topics.stream().anyMatch(name -> TopicsImage.of(images.current()).find(name) != null)
+              ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+              : error);
+    }
+  }
+
   /** One group's part of a request. */
   private final class GroupFetch {
     private final OffsetFetchRequestGroup group;
@@ -138,6 +169,9 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
     /** Topics with unknown ids, or without the permission to them: not sent to the coordinator. */
     private final List<OffsetFetchResponseTopics> refused = new ArrayList<>();
 
+    /** The requested topics that are deleted, but can be undeleted. */
+    private final List<String> deleted = new ArrayList<>();
+
     GroupFetch(
         OffsetFetchRequestGroup group, boolean byId, boolean requireStable, RequestAccess access) {
       this.group = group;
@@ -146,12 +180,7 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
       this.access = access;
     }
 
-    /**
-     * @param confirmed by partition of the offsets topic; shared by the groups of a request
-     */
-    void into(
-        NamedGroups.Part<OffsetFetchResponseGroup> part,
-        Map<Integer, CompletionStage<ErrorCode>> confirmed) {
+    void into(NamedGroups.Part<OffsetFetchResponseGroup> part, Confirmations confirmed) {
       List<FetchOffsets.Topic> topics = topics(images.current());
       FetchOffsets fetch =
           new FetchOffsets(
@@ -161,14 +190,17 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
               requireStable,
               topics,
               part.with(this::answer));
-      if (!requireStable) {
+      if (!requireStable && deleted.isEmpty()) {
         groups.tell(fetch);
         return;
       }
+      CompletionStage<ErrorCode> none = CompletableFuture.completedStage(ErrorCode.NONE);
       part.parts()
           .closeOnFailure(
-              confirmed
-                  .computeIfAbsent(groups.partitionFor(group.groupId()), confirmation::confirm)
+              (requireStable ? confirmed.ofCoordinator(group.groupId()) : none)
+                  .thenCombine(
+                      deleted.isEmpty() ? none : confirmed.ofDeletion(deleted),
+                      (first, second) -> first == ErrorCode.NONE ? second : first)
                   .thenAccept(error -> {
                     if (error == ErrorCode.NONE) {
                       groups.tell(fetch);
@@ -197,6 +229,9 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
           refused.add(failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
         } else {
           topics.add(new FetchOffsets.Topic(name, id, topic.partitionIndexes()));
+          if (DeletedTopicsImage.of(image).findLast(name) != null) {
+            deleted.add(name);
+          }
         }
       }
       return topics;

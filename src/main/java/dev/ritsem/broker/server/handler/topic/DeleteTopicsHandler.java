@@ -73,7 +73,9 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
                     .asClientOf(controller)
                     .ask(
                         new DeleteTopics(
-                            topics, context.mutationClient(FIRST_VERSION_WITH_STRICT_QUOTA)),
+                            topics,
+                            context.mutationClient(FIRST_VERSION_WITH_STRICT_QUOTA),
+                            context.access().account()),
                         timeout)),
         results -> answer(entries, results),
         refusal -> refused(entries, topics, refusal, context.version()),

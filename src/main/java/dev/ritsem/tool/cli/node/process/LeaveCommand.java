@@ -1,5 +1,6 @@
 package dev.ritsem.tool.cli.node.process;
 
+import dev.ritsem.client.admin.DeletedTopicListing;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.Decommission;
 import dev.ritsem.client.internal.diagnostics.DecommissionStep;
@@ -24,6 +25,7 @@ import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.Plural;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import picocli.CommandLine.Command;
@@ -97,6 +99,7 @@ public final class LeaveCommand extends DiagnosticCommand {
       return end(
           "Node %s remains in the cluster and accepts new replicas again.".formatted(node), true);
     }
+    warnOfDeletedTopics(cluster);
     while (true) {
       DecommissionStep step = carryOut(cluster, decommission);
       if (step instanceof Gone) {
@@ -104,6 +107,21 @@ public final class LeaveCommand extends DiagnosticCommand {
         return end("Node %s has left the cluster.".formatted(node), false);
       }
       AnnouncedWait.pause(INTERVAL);
+    }
+  }
+
+  /** Their replicas do not move. The warning comes first, while they can still be undeleted. */
+  private void warnOfDeletedTopics(ClusterSession cluster) {
+    List<String> endangered =
+        cluster.deletedTopics().stream()
+            .filter(topic -> topic.lastCopiesOn().contains(node))
+            .map(DeletedTopicListing::name)
+            .distinct()
+            .toList();
+    if (!endangered.isEmpty()) {
+      report(
+          "Warning: node %s has the last copy of partitions of deleted topics: %s. To keep their records, undelete them before the node stops."
+              .formatted(node, String.join(", ", endangered)));
     }
   }
 

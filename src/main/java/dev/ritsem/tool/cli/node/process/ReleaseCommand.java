@@ -62,7 +62,7 @@ public final class ReleaseCommand extends ActionCommand {
   @Option(
       names = "--force",
       description =
-          "Continue although the node was not shut down cleanly. After a power loss, Kafka can lose records.")
+          "Continue although the node was not shut down cleanly, or has files of deleted topics. After a power loss, Kafka can lose records.")
   private boolean force;
 
   @Override

@@ -367,7 +367,7 @@ class OffsetHandlersTest {
     return new OffsetFetchHandler(
         groups.coordinator(),
         cluster.publisher(),
-        new CoordinatorConfirmation(self, cluster.publisher(), witnesses));
+        new CoordinatorConfirmation(self, cluster.publisher(), cluster, witnesses));
   }
 
   @Test

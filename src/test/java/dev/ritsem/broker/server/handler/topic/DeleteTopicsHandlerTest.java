@@ -100,7 +100,8 @@ class DeleteTopicsHandlerTest {
   void disabledDeletionIsReportedWithTheErrorOfEachVersion(short version) {
     CoreController fixed =
         new CoreController(
-            new ControllerSettings(1, 1, false, 1_000, ElectionSettings.of(Settings.defaults())),
+            new ControllerSettings(
+                1, 1, false, 86_400_000, 2 << 20, 1_000, ElectionSettings.of(Settings.defaults())),
             Settings.defaults());
 
     DeleteTopicsResponseData response =

@@ -2,6 +2,8 @@
 import { createContext } from '/lib/preact.js';
 import { html, request, useContext, useEffect, useRef, useState } from '/parts.js';
 
+const NOT_RESPONDING = 'The node is not responding. The change may still have been applied, so check before you retry.';
+
 // ---- Permissions: the node says which actions the user may not do, and why
 
 const Permissions = createContext({});
@@ -25,6 +27,29 @@ export function Action({ name, label, primary, danger, dialog: Content, ...data 
   const close = () => setOpen(false);
   return html`<button type="button" class=${primary ? 'primary' : danger ? 'plain danger' : 'plain'} aria-disabled=${missing ? 'true' : undefined} title=${missing} onClick=${() => setOpen(true)}>${label}</button>
     ${open && (missing ? html`<${Refusal} title=${label} reason=${missing} close=${close} />` : html`<${Content} ...${data} close=${close} />`)}`;
+}
+
+// A button for a harmless action, which needs no dialog unless it fails.
+export function ImmediateAction({ name, label, method, path, after }) {
+  const [state, setState] = useState({});
+  const missing = useContext(Permissions)[name];
+  const run = async () => {
+    if (state.busy) return;
+    setState({ busy: true });
+    try {
+      const response = await request(path, { method });
+      const answer = await response.json();
+      setState(response.ok ? {} : { error: answer.error });
+      if (response.ok) {
+        announce(answer.done);
+        after?.();
+      }
+    } catch {
+      setState({ error: NOT_RESPONDING });
+    }
+  };
+  return html`<button type="button" class="plain" aria-disabled=${missing ? 'true' : undefined} aria-busy=${state.busy} title=${missing} onClick=${run}>${state.busy ? 'Working…' : label}</button>
+    ${state.error && html`<${Refusal} title=${label} reason=${state.error} close=${() => setState({})} />`}`;
 }
 
 function Refusal({ title, reason, close }) {
@@ -110,7 +135,7 @@ export function ActionDialog({
       announce(sent > 0 ? progress(sent) : answer.done);
       close();
     } catch {
-      fail('The node is not responding. The change may still have been applied, so check before you retry.');
+      fail(NOT_RESPONDING);
     }
   };
   return html`<${Dialog} title=${title} close=${close}><form onSubmit=${submit}>

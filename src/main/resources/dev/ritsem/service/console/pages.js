@@ -4,7 +4,7 @@ import { WithPermissions } from '/actions.js';
 import { GroupActions, Members } from '/group-actions.js';
 import { Produce } from '/record-actions.js';
 import { RecordBrowser } from '/records.js';
-import { CreateTopic, TopicActions, TopicSettings } from '/topic-actions.js';
+import { CreateTopic, DeletedTopics, TopicActions, TopicSettings } from '/topic-actions.js';
 
 const COLOURS = { HEALTHY: 'ok', UNKNOWN: 'warn', DEGRADED: 'warn', FAILING: 'bad' };
 
@@ -111,7 +111,8 @@ export function TopicsPage() {
         class: 'number minor',
         cell: row => (row.impaired ? html`<a class="bad" href="/partitions">${count(row.impaired)}</a>` : '–'),
       },
-    ]} />`;
+    ]} />
+    <${WithPermissions}><${DeletedTopics} /><//>`;
 }
 
 const TABS = [

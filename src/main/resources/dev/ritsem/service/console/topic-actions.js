@@ -1,6 +1,6 @@
 // What users do with topics.
-import { Action, ActionDialog, Field, option, useAnswer } from '/actions.js';
-import { bytes, count, go, html, plural, request, useState } from '/parts.js';
+import { Action, ActionDialog, Field, ImmediateAction, option, useAnswer } from '/actions.js';
+import { bytes, count, go, html, plural, request, time, useAddress, useState } from '/parts.js';
 import { inUnits, SettingsTable } from '/settings.js';
 
 const of = name => '/api/topics/' + encodeURIComponent(name);
@@ -111,7 +111,7 @@ function Grow({ topic, close }) {
 }
 
 // What is lost without the records of a topic.
-function Loss({ topic, groups }) {
+function Loss({ topic, groups, fate }) {
   const { data, error } = useAnswer(of(topic.name) + '/content');
   const readers = !groups
     ? 'It is not known which groups read it.'
@@ -122,21 +122,52 @@ function Loss({ topic, groups }) {
           .map(one => one.group)
           .join(', ')}${groups.length > 5 ? ' …' : '.'}`;
   if (data?.records === 0) return html`<p>The topic is empty. ${readers}</p>`;
-  return html`<p class="loss"><b>${data ? plural(data.records, 'record') : error ? 'An unknown number of records' : '… records'}</b>${topic.bytes != null && ` (${bytes(topic.bytes)} on all disks)`} will be permanently deleted. ${readers}</p>`;
+  return html`<p class="loss"><b>${data ? plural(data.records, 'record') : error ? 'An unknown number of records' : '… records'}</b>${topic.bytes != null && ` (${bytes(topic.bytes)} on all disks)`} will be ${fate}. ${readers}</p>`;
 }
 
 function Empty({ topic, groups, close }) {
   return html`<${ActionDialog} title=${'Empty ' + topic.name} verb="Delete all records" danger=${topic.name} close=${close}
     request=${{ method: 'DELETE', path: of(topic.name) + '/records' }}
     command=${['ritsem topics --empty', option('--topic', topic.name)]}>
-    <${Loss} topic=${topic} groups=${groups} /><p class="muted">The topic and its settings remain.</p><//>`;
+    <${Loss} topic=${topic} groups=${groups} fate="permanently deleted" /><p class="muted">The topic and its settings remain.</p><//>`;
 }
 
 function Delete({ topic, groups, close }) {
   return html`<${ActionDialog} title=${'Delete ' + topic.name} verb="Delete topic" danger=${topic.name} close=${close} after=${() => go('/topics')}
     request=${{ method: 'DELETE', path: of(topic.name) }}
     command=${['ritsem topics --delete', option('--topic', topic.name)]}>
-    <${Loss} topic=${topic} groups=${groups} /><//>`;
+    <${Loss} topic=${topic} groups=${groups} fate="deleted" />
+    <p class="muted">The Topics page lets you undelete the topic until it is purged: after a day by default, or when a disk is nearly full.</p><//>`;
+}
+
+// ---- Deleted topics
+
+export function DeletedTopics() {
+  const [version, setVersion] = useState(0);
+  const search = useAddress().query.get('search') || '';
+  const { data, error } = useAnswer('/api/deleted-topics?' + new URLSearchParams({ search }), version);
+  const reload = () => setVersion(version + 1);
+  if (error) return html`<p class="muted">Deleted topics cannot be listed: ${error}</p>`;
+  return (
+    data?.total > 0 &&
+    html`<h2>Deleted topics</h2><div class="panel table"><table>
+      <thead><tr><th>Topic</th><th class="number minor">Partitions</th><th>Deleted</th><th class="minor">Kept until</th><th></th></tr></thead>
+      <tbody>${data.rows.map(
+        row => html`<tr key=${row.id}><td title=${'Topic ID ' + row.id}>${row.name}</td>
+        <td class="number minor">${count(row.partitions)}${row.lostPartitions > 0 && html` <span class="bad">(${count(row.lostPartitions)} without a copy)</span>`}</td>
+        <td>${time(row.deletedAtMs)}</td><td class="minor">${time(row.purgeAtMs)}</td>
+        <td class="number"><${ImmediateAction} name="undelete-topic" label="Undelete" method="POST" path=${`/api/deleted-topics/${row.id}/undelete`} after=${reload} />
+          ${' '}<${Action} name="purge-topic" label="Purge" danger dialog=${Purge} topic=${row} after=${reload} /></td></tr>`,
+      )}</tbody></table></div>
+      ${data.total > data.rows.length && html`<p class="more muted">${count(data.rows.length)} of ${count(data.total)}</p>`}`
+  );
+}
+
+function Purge({ topic, after, close }) {
+  return html`<${ActionDialog} title=${'Purge ' + topic.name} verb="Purge topic" danger=${topic.name} close=${close} after=${after}
+    request=${{ method: 'DELETE', path: '/api/deleted-topics/' + topic.id }}
+    command=${['ritsem topics --purge', option('--topic-id', topic.id)]}>
+    <p class="loss">The topic's records and group offsets will be permanently deleted.</p><//>`;
 }
 
 // ---- Settings, with what they mean

@@ -349,6 +349,11 @@ class ConsoleBrowserTest {
     browser.screenshot(SCREENSHOTS.resolve("delete.png"));
     browser.click("Delete topic");
     browser.await("location.pathname", "/topics");
+    browser.open(url + "/topics?search=trips");
+    browser.awaitText("Deleted topics");
+    browser.screenshot(SCREENSHOTS.resolve("deleted-topics.png"));
+    browser.click("Undelete");
+    browser.awaitText("Undeleted topic trips.");
     browser.open(url + "/changes?search=trips");
     browser.awaitText("User:ANONYMOUS (console, 127.0.0.1)");
     assertThat(browser.errors()).isEmpty();

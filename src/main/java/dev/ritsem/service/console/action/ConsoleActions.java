@@ -36,6 +36,7 @@ public final class ConsoleActions {
   private static final List<ConsoleAction> ALL =
       Stream.of(
               TopicActions.all(),
+              DeletedTopicRoutes.actions(),
               RecordActions.all(),
               GroupActions.all(),
               UserActions.all(),
@@ -111,6 +112,12 @@ public final class ConsoleActions {
             actions.read(
                 HttpRoute.get("/api/topics/{topic}/content", "Counts a topic's records."),
                 TopicActions::content),
+            actions.read(
+                HttpRoute.get(
+                        DeletedTopicRoutes.ALL,
+                        "Lists up to 500 topics that can be undeleted, the newest first.")
+                    .option("search", "Only names that contain this text."),
+                DeletedTopicRoutes::list),
             actions.read(
                 HttpRoute.get(
                         "/api/topics/{topic}/deleting-settings",

@@ -600,6 +600,35 @@ class ConsoleActionsTest {
   }
 
   @Test
+  void deletedTopicsAreListedUndeletedAndPurgedWithThePermissionsOfTheirUser() throws Exception {
+    for (String topic : List.of("ada.trash", "bonus.trash")) {
+      call("root", "POST", "/api/topics", "{\"name\":\"%s\"}".formatted(topic), 200);
+      call("root", "DELETE", "/api/topics/" + topic, "", 200);
+    }
+    String list = "/api/deleted-topics?search=.trash";
+    JsonNode visible = call("ada", "GET", list, "", 200);
+    assertThat(visible.findValuesAsText("name")).containsExactly("ada.trash");
+    String own = "/api/deleted-topics/" + visible.findValue("id").asText();
+    String foreign =
+        "/api/deleted-topics/"
+            + call("root", "GET", "/api/deleted-topics?search=bonus", "", 200)
+                .findValue("id")
+                .asText();
+
+    call("ada", "POST", foreign + "/undelete", "", 403);
+    call("ada", "DELETE", foreign, "", 403);
+    assertThat(call("ada", "POST", own + "/undelete", "", 200).path("done").asText())
+        .isEqualTo("Undeleted topic ada.trash.");
+    assertThat(call("ada", "DELETE", own, "", 400).path("error").asText())
+        .isEqualTo("The topic is not deleted.");
+    call("root", "DELETE", foreign, "", 200);
+    call("root", "POST", foreign + "/undelete", "", 400);
+    call("root", "POST", "/api/deleted-topics/x/undelete", "", 400);
+
+    assertThat(call("root", "GET", list, "", 200).path("total").asInt()).isZero();
+  }
+
+  @Test
   void aPageCanKnowBeforeWhatTheUserMayNotDo() throws Exception {
     JsonNode ofSalaries = call("ada", "GET", "/api/permissions?topic=salaries", "", 200);
     assertThat(ofSalaries.path("delete-topic").asText()).startsWith("ada is not authorized");

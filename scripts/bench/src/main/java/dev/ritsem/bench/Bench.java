@@ -103,6 +103,7 @@ public final class Bench {
       case "startup" -> StartupScenario.run(parameters, measurement);
       case "failover" -> FailoverScenario.run(parameters, measurement);
       case "wide" -> WideTopicScenario.run(parameters, measurement);
+      case "undelete" -> UndeleteScenario.run(parameters, measurement);
       case "nodes" -> ManyNodesScenario.run(parameters, measurement);
       case "topics" -> ManyTopicsScenario.run(parameters, measurement);
       case "heap" -> LargeHeapScenario.run(parameters, measurement);
@@ -163,6 +164,7 @@ public final class Bench {
             "create_all_writable_s",
             "idle_cpu_cores",
             "restart_all_writable_s",
+            "all_readable_s",
             "create_s",
             "created_heap_mb",
             "created_idle_cpu_cores",

@@ -278,7 +278,7 @@ final class ManyTopicsScenario {
     measurement.put(name + "_broker_cpu_s", (MeasuredProcess.cpuSeconds() - broker) / runs);
   }
 
-  private static double run(List<String> command) throws IOException, InterruptedException {
+  static double run(List<String> command) throws IOException, InterruptedException {
     File errors = File.createTempFile("bench-tool", ".log");
     long start = System.nanoTime();
     Process process =

@@ -2,7 +2,9 @@ package dev.ritsem.bench;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -100,10 +102,26 @@ final class Topics {
   static void delete(String topic) {
     try (Admin admin = admin()) {
       admin.deleteTopics(List.of(topic)).all().get(30, TimeUnit.SECONDS);
+      if (Parameters.environment("LABEL", "").startsWith("ritsem")) {
+        command("--purge", "--if-exists", "--topic", topic);
+      }
       Thread.sleep(REMOVED_MS);
     } catch (Exception e) {
       System.err.println("could not delete " + topic + ": " + e);
     }
+  }
+
+  /** Runs {@code ritsem topics}, for what Kafka's clients cannot do. */
+  static void command(String... options) throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Parameters.environment("BENCH_LAUNCHER", "scripts/ritsem"),
+                "topics",
+                "--bootstrap-server",
+                Parameters.environment("BOOTSTRAP", "")));
+    command.addAll(List.of(options));
+    ManyTopicsScenario.run(command);
   }
 
   /** Writes about so many megabytes of values, without keys. */

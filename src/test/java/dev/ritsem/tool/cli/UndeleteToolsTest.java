@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -150,6 +151,21 @@ class UndeleteToolsTest {
         .isEqualToIgnoringWhitespace("[]");
     assertThat(topics("--undelete", "--topic", "now").err())
         .contains("no deleted topic matches 'now'");
+  }
+
+  @Test
+  void hintsFitWhatWasDeleted() {
+    Stream.of("b.old", "b.one", "b.two").forEach(name -> topics("--create", "--topic", name));
+    topics("--delete", "--topic", "b.old");
+
+    assertThat(topics("--undelete", "--topic", "b.one").err())
+        .contains("exists, and is not deleted");
+    assertThat(topics("--delete", "--purge", "--topic", "b.old").err()).contains("it was deleted");
+    assertThat(topics("--delete", "--topic", "b[.].*").err()).contains("--topic 'b[.]one|b[.]two'");
+
+    topics("--create", "--topic", "b.old");
+    assertThat(topics("--delete", "--purge", "--topic", "b.old").err())
+        .contains("Earlier deleted topics of this name remain");
   }
 
   @Test

@@ -81,11 +81,17 @@ final class DeletedTopicActions {
   }
 
   /**
-   * Tells how to undo a deletion, if the cluster has kept the topics.
-   *
-   * @param selection the value of {@code --topic}
+   * Tells how to undo a deletion, if the cluster has kept the topics. The command's own expression
+   * would also select topics that were deleted earlier.
    */
-  void explainUndo(String selection, Set<String> names) {
+  void explainUndo(Set<String> names) {
+    String selection =
+        names.size() == 1
+            ? names.iterator().next()
+            : names.stream()
+                .sorted()
+                .map(name -> name.replace(".", "[.]"))
+                .collect(Collectors.joining("|"));
     Map<String, Instant> newest = new HashMap<>();
     session.deletedTopics().stream()
         .filter(topic -> names.contains(topic.name()))
@@ -145,7 +151,7 @@ final class DeletedTopicActions {
             .with("lostPartitions", topic.lostPartitions()));
     if (done.abortsTransactions()) {
       session.notice(
-          "If transactions were open in %s when it was deleted, they may be aborted there although they were committed elsewhere. The leaders log each of them."
+          "If you use transactions: one that was open when %s was deleted may be aborted in this topic, even if it was committed. The leaders log each such transaction."
               .formatted(topic.name()));
     }
     if (topic.lostPartitions() > 0) {
@@ -176,6 +182,15 @@ final class DeletedTopicActions {
     output.report(
         "Deleted and purged topic %s.".formatted(name),
         new JsonObject().with("topic", name).with("topicId", id).with("result", "purged"));
+    if (isDeleted(name)) {
+      session.notice(
+          "Earlier deleted topics of this name remain. To purge them too, run: "
+              + Launcher.commandLine("topics", "--purge", "--topic", name));
+    }
+  }
+
+  boolean isDeleted(String name) {
+    return session.deletedTopics().stream().anyMatch(topic -> topic.name().equals(name));
   }
 
   private void purgeIfKept(Uuid id) {

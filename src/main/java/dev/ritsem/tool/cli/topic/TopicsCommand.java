@@ -567,7 +567,7 @@ public final class TopicsCommand extends RitsemCommand {
           }
         });
     if (!done.isEmpty() && output.isTable()) {
-      deletedTopics(session).explainUndo(named(), done);
+      deletedTopics(session).explainUndo(done);
     }
     return ExitCode.OK;
   }
@@ -613,6 +613,11 @@ public final class TopicsCommand extends RitsemCommand {
     String wanted = topicId == null ? named() : topicId;
     List<DeletedTopicListing> found = findDeleted(session);
     if (found.isEmpty() && !ifExists) {
+      if (session.request(Admin::listTopics).stream()
+          .anyMatch(one -> one.name().equals(wanted) || one.topicId().toString().equals(wanted))) {
+        throw new ToolException(
+            ExitCode.FAILED, "the topic '%s' exists, and is not deleted".formatted(wanted));
+      }
       throw new ToolException(
           ExitCode.FAILED,
           "no deleted topic matches '%s'; it may have been purged. '%s' shows those that are left"
@@ -653,8 +658,11 @@ public final class TopicsCommand extends RitsemCommand {
     return topic;
   }
 
-  private static ToolException unknown(ClusterSession session, String topic) {
-    return new ToolException(
-        ExitCode.FAILED, "there is no topic '%s'%s".formatted(topic, session.suggestion(topic)));
+  private ToolException unknown(ClusterSession session, String name) {
+    String hint =
+        deletedTopics(session).isDeleted(name)
+            ? "; it was deleted, and --undelete or --purge applies to it"
+            : session.suggestion(name);
+    return new ToolException(ExitCode.FAILED, "there is no topic '%s'%s".formatted(name, hint));
   }
 }

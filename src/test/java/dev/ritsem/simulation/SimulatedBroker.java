@@ -14,6 +14,7 @@ import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.kraft.KraftTakeover;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.Role;
 import dev.ritsem.broker.replication.hosting.LocalReplicas;
@@ -143,6 +144,9 @@ final class SimulatedBroker {
   void afterAction() {
     replicas.all().forEach(replica -> watched.add((ReplicaHandle) replica));
     watched.forEach(replica -> cluster.observer().look(machine.id(), replica));
-    watched.removeIf(replica -> replica.status().role() != Role.LEADER);
+    // So may one whose topic is deleted before it has begun to lead.
+    DeletedTopicsImage deleted = DeletedTopicsImage.of(cluster.observer().image());
+    watched.removeIf(replica ->
+        replica.status().role() != Role.LEADER && !deleted.contains(replica.id().topicId()));
   }
 }

@@ -126,8 +126,16 @@ public final class TrashedPartitions {
             .sum();
   }
 
-  /** Takes a closed log in. If its files are lost, its offsets remain as evidence. */
+  /**
+   * Takes a closed log in. If its files are lost, its offsets remain as evidence. Of two copies,
+   * which a restored backup can leave, the shorter one is set aside.
+   */
   synchronized void put(TopicIdPartition id, Path files, OpenState state) {
+    if (trashed.get(Key.of(id)) instanceof Trashed other
+        && other.state().keptOffset() > state.keptOffset()) {
+      setAside(id, files);
+      return;
+    }
     setAside(id);
     String offsets =
         ".%s.%s.%s.%s"
@@ -175,13 +183,19 @@ public final class TrashedPartitions {
   /** Makes a partition a {@linkplain StrayPartitions stray}, if it is here. Blocks. */
   public synchronized void setAside(TopicIdPartition id) {
     Trashed one = trashed.get(Key.of(id));
-    if (one != null && isThere(one.path())) {
-      LOG.warn(
-          "{}: no replica needs these records; set aside as {}",
-          one.path(),
-          strays.setAside(id, one.path()).getFileName());
+    if (one != null) {
+      setAside(id, one.path());
     }
     trashed.remove(Key.of(id));
+  }
+
+  private void setAside(TopicIdPartition id, Path files) {
+    if (isThere(files)) {
+      LOG.warn(
+          "{}: no replica needs these records; set aside as {}",
+          files,
+          strays.setAside(id, files).getFileName());
+    }
   }
 
   /** Removes the files of a partition whose topic is purged, if it is here. Blocks. */

@@ -49,7 +49,7 @@ class DirectoryTrashTest {
     disk.createDirectories(partition);
     disk.put(LogFileNames.file(partition, 0, LogFileNames.LOG), new byte[100]);
     found.put(NAME, new PartitionDirectory(NAME, partition, Optional.empty()));
-    trash.add(FIRST, OpenState.UNKNOWN, null);
+    trash.add(FIRST, new OpenState(true, 10, 0, 10), null);
   }
 
   @Test
@@ -60,6 +60,19 @@ class DirectoryTrashTest {
 
     assertThat(trash.sizeInBytes(FIRST)).isEqualTo(100);
     assertThat(trash.expects(SECOND)).isTrue();
+  }
+
+  @Test
+  void anOlderCopyFromABackupDoesNotDisplaceTheFiles() {
+    queued.forEach(Runnable::run);
+    Path partition = files.pathOf(NAME);
+    disk.createDirectories(partition);
+    disk.put(LogFileNames.file(partition, 0, LogFileNames.LOG), new byte[40]);
+
+    files.moveToTrash(FIRST, new OpenState(false, 4, 0, 4));
+
+    assertThat(trash.sizeInBytes(FIRST)).isEqualTo(100);
+    assertThat(disk.exists(partition)).isFalse();
   }
 
   @Test

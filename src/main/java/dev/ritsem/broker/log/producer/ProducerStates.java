@@ -449,6 +449,20 @@ public final class ProducerStates {
     state.forgetTransaction();
   }
 
+  /**
+   * Adds the aborted transactions whose markers are not committed, which a snapshot does not have.
+   * An abort that a leader has decided by itself is not final until then.
+   */
+  public void restoreUncommitted(List<AbortedTransaction> aborted) {
+    List<Ended> all = new ArrayList<>(endedAboveHighWatermark);
+    aborted.forEach(one -> all.add(new Ended(one.firstOffset(), one.lastOffset())));
+    endedAboveHighWatermark.clear();
+    all.stream()
+        .distinct()
+        .sorted(Comparator.comparingLong(Ended::lastOffset))
+        .forEach(endedAboveHighWatermark::add);
+  }
+
   /** Removes ended transactions whose marker is below the high watermark. */
   public void highWatermarkMoved(long highWatermark) {
     while (!endedAboveHighWatermark.isEmpty()

@@ -15,6 +15,7 @@ import dev.ritsem.broker.log.disk.Removal;
 import dev.ritsem.broker.log.epoch.KnownEpochs;
 import dev.ritsem.broker.log.epoch.LeaderEpochs;
 import dev.ritsem.broker.log.flush.LeaderEpochFile;
+import dev.ritsem.broker.log.index.AbortedTransaction;
 import dev.ritsem.broker.log.manifest.LogManifest;
 import dev.ritsem.broker.log.manifest.ManifestMark;
 import dev.ritsem.broker.log.manifest.OpenState;
@@ -265,6 +266,8 @@ public final class LogLoader {
           disk, directory.resolve(LogFileNames.LEADER_EPOCHS), LeaderEpochFile.text(known));
     }
     List<String> copyMarks = CopyMark.restore(disk, directory, files, state.manifest());
+    long highWatermark = Math.min(Math.max(committedOffset(mark), logStartOffset), logEndOffset);
+    producers.restoreUncommitted(abortedFrom(highWatermark));
     Segment active = segments.getLast();
     return new LoadedLog(
         segments,
@@ -272,7 +275,7 @@ public final class LogLoader {
         producers,
         known,
         logStartOffset,
-        Math.min(Math.max(committedOffset(mark), logStartOffset), logEndOffset),
+        highWatermark,
         logEndOffset,
         hasDoubtfulEnd,
         Math.min(state.recoveryPoint(), logEndOffset),
@@ -285,6 +288,22 @@ public final class LogLoader {
         copyMarks,
         mark,
         state);
+  }
+
+  /** The transactions that were aborted from an offset on, as far as the indexes are sound. */
+  private List<AbortedTransaction> abortedFrom(long offset) throws IOException {
+    List<AbortedTransaction> aborted = new ArrayList<>();
+    long end = logEndOffset;
+    for (Segment segment : segments.reversed()) {
+      if (end <= offset) {
+        break;
+      }
+      if (segment.transactionIndex().isSound(segment.baseOffset())) {
+        var _ = segment.transactionIndex().collect(offset, Long.MAX_VALUE, aborted);
+      }
+      end = segment.baseOffset();
+    }
+    return aborted;
   }
 
   /** Segments with one base offset would share a file, so the log had better stay closed. */

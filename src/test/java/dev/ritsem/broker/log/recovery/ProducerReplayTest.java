@@ -62,6 +62,18 @@ class ProducerReplayTest extends LogFixture {
   }
 
   @Test
+  void anAbortThatIsNotCommittedIsNotStableAfterARestart() {
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, NOW_MS), 0);
+    log.close();
+
+    log = open(new OpenState(true, SECOND_BASE + 1, 0, SECOND_BASE));
+
+    assertThat(log.view().lastStableOffset()).isZero();
+    log.advanceHighWatermark(SECOND_BASE + 1);
+    assertThat(log.view().lastStableOffset()).isEqualTo(SECOND_BASE + 1);
+  }
+
+  @Test
   void theSnapshotOfLostRecordsDoesNotReturnAfterACrash() throws IOException {
     appendKeyed(1);
     Path active = LogFileNames.file(DIRECTORY, SECOND_BASE, LogFileNames.LOG);

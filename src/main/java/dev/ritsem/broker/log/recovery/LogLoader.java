@@ -428,8 +428,11 @@ public final class LogLoader {
       return Long.MAX_VALUE;
     }
     if (written.entries().isEmpty()) {
-      // A generation is known only together with its start offset, at least from the mark.
-      return manifest.generation() > 0 ? state.logStartOffset() : Long.MAX_VALUE;
+      // A generation is known only together with its start offset, at least from the mark. After
+      // the loss of both, a start that is too low finds damage; one that is too high deletes.
+      return manifest.generation() > 0 || manifest.isLost()
+          ? state.logStartOffset()
+          : Long.MAX_VALUE;
     }
     return Math.max(state.logStartOffset(), written.entries().get(0).startOffset());
   }

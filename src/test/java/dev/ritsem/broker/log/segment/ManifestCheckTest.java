@@ -459,6 +459,18 @@ class ManifestCheckTest extends LogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
   }
 
+  /** A comparison of the logs would make the other replicas delete what is before its start. */
+  @Test
+  void aLogDoesNotStartLaterBecauseAllEvidenceOfItsStartIsLost() {
+    disk.lose(segment(0));
+    disk.lose(DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS));
+
+    openWith(LogManifest.lost(0));
+
+    assertThat(log.view().logStartOffset()).isZero();
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 2));
+  }
+
   @Test
   void aGapThatKafkaHasLeftIsNoDamageAfterTheJournalIsLost() {
     takeOverWithGap();

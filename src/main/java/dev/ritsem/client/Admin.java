@@ -6,7 +6,10 @@ import dev.ritsem.client.admin.ClusterDescription;
 import dev.ritsem.client.admin.DeletedTopicListing;
 import dev.ritsem.client.admin.ElectionResult;
 import dev.ritsem.client.admin.Health;
+import dev.ritsem.client.admin.LinkBacklog;
+import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.client.admin.LogDirsDescription;
+import dev.ritsem.client.admin.NewLink;
 import dev.ritsem.client.admin.OffsetChange;
 import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.admin.OffsetTarget;
@@ -19,11 +22,13 @@ import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.admin.ClusterCredentials;
 import dev.ritsem.client.internal.admin.ClusterGroups;
+import dev.ritsem.client.internal.admin.ClusterLinks;
 import dev.ritsem.client.internal.admin.ClusterPermissions;
 import dev.ritsem.client.internal.admin.ClusterTopics;
 import dev.ritsem.client.internal.admin.ClusterTransactions;
 import dev.ritsem.client.internal.admin.OffsetResets;
 import dev.ritsem.client.internal.diagnostics.ClusterOperations;
+import dev.ritsem.wire.calls.LinkState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -179,6 +184,58 @@ public final class Admin implements AutoCloseable {
    */
   public CompletionStage<Done> purgeTopic(Uuid id) {
     return topics.purge(id);
+  }
+
+  /**
+   * Creates a link, which copies topics of another cluster into read-only mirror topics with equal
+   * offsets. It does not wait for the source. Like all changes of links, it requires Alter on the
+   * cluster, and fails on Apache Kafka.
+   */
+  public CompletionStage<Done> createLink(NewLink link) {
+    return links().create(link);
+  }
+
+  /**
+   * All links, with the lag and the problems of their partitions. Requires DescribeConfigs on the
+   * cluster.
+   */
+  public CompletionStage<List<LinkDescription>> describeLinks() {
+    return links().describe();
+  }
+
+  /**
+   * Reads a link's source now, and brings the topics and group offsets up to date. Fails if the
+   * source cannot be read. Call it until the result {@linkplain LinkBacklog#isEmpty is empty},
+   * which takes at least two calls.
+   */
+  public CompletionStage<LinkBacklog> compareLink(String name) {
+    return links().compare(name);
+  }
+
+  /** Stops a link until it is resumed. */
+  public CompletionStage<Done> pauseLink(String name) {
+    return links().setState(name, LinkState.PAUSED);
+  }
+
+  public CompletionStage<Done> resumeLink(String name) {
+    return links().setState(name, LinkState.FOLLOWING);
+  }
+
+  /**
+   * Makes a link's mirrors ordinary topics, for good, and aborts their open transactions. It does
+   * not contact the source, so whatever {@link #compareLink} would still show is not copied.
+   */
+  public CompletionStage<Done> promoteLink(String name) {
+    return links().setState(name, LinkState.PROMOTED);
+  }
+
+  /** Deletes a link that is promoted, or has no mirrors. */
+  public CompletionStage<Done> deleteLink(String name) {
+    return links().delete(name);
+  }
+
+  private ClusterLinks links() {
+    return new ClusterLinks(connection);
   }
 
   /** The partitions of a topic, with leader, replicas and in-sync replicas. */

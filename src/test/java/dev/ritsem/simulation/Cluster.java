@@ -58,8 +58,7 @@ final class Cluster {
       machines.put(id, new Machine(id, scheduler, new MachineClock(scheduler, offsetMs, rate)));
     }
     this.tier = new SimulatedTier(random, scheduler);
-    this.observer =
-        new ClusterObserver(invariants, scenario, scheduler, machines, tier, mutation.undeletes());
+    this.observer = new ClusterObserver(invariants, scenario, scheduler, machines, tier, mutation);
     this.membership = new SimulatedMembership(this, random);
   }
 

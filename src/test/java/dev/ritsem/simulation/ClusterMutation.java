@@ -14,12 +14,14 @@ import dev.ritsem.broker.metadata.controller.GrowthLimit;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.quorum.QuorumMessage;
 import dev.ritsem.broker.metadata.topic.NewTopic;
+import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchTargets;
 import dev.ritsem.broker.replication.hosting.ReplicaHost;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
+import dev.ritsem.node.internal.feature.Feature;
 import dev.ritsem.simulation.SimulatedThreads.EventLoop;
 import java.util.List;
 import java.util.Random;
@@ -181,6 +183,16 @@ class ClusterMutation {
 
   /** Whether brokers have share groups. */
   boolean hasShareGroups() {
+    return false;
+  }
+
+  /** The features that brokers have besides the usual ones. */
+  List<Feature> moreFeatures(Cluster cluster) {
+    return List.of();
+  }
+
+  /** Whether the mutation checks a topic itself, because no client writes to it. */
+  boolean checksItself(TopicImage topic) {
     return false;
   }
 

@@ -54,8 +54,7 @@ final class ClusterObserver {
   private final Map<BrokerId, Machine> machines;
   private final SimulatedTier tier;
 
-  /** Whether the checks go on while a topic is deleted. Otherwise it counts as purged. */
-  private final boolean expectsUndeletes;
+  private final ClusterMutation mutation;
 
   /** The partitions of the committed metadata. */
   private final Map<TopicIdPartition, ObservedPartition> partitions = new LinkedHashMap<>();
@@ -73,9 +72,9 @@ final class ClusterObserver {
       Scheduler scheduler,
       Map<BrokerId, Machine> machines,
       SimulatedTier tier,
-      boolean expectsUndeletes) {
+      ClusterMutation mutation) {
     this.tier = tier;
-    this.expectsUndeletes = expectsUndeletes;
+    this.mutation = mutation;
     this.invariants = invariants;
     this.scenario = scenario;
     this.scheduler = scheduler;
@@ -140,11 +139,13 @@ final class ClusterObserver {
       partitions
           .keySet()
           .removeIf(id ->
-              expectsUndeletes
+              mutation.undeletes()
                   ? registration(image, id) == null
                   : TopicsImage.of(image).find(id.topicId()) == null);
       partitions.values().forEach(this::followDeletion);
-      TopicsImage.of(image).all().forEach(this::observe);
+      TopicsImage.of(image).all().stream()
+          .filter(topic -> !mutation.checksItself(topic))
+          .forEach(this::observe);
       partitions.values().forEach(partition -> applyAcceptedLoss(partition, before));
     }
   }

@@ -26,6 +26,7 @@ import dev.ritsem.node.internal.StartObserver;
 import dev.ritsem.node.internal.feature.Feature;
 import dev.ritsem.node.internal.feature.GroupFeature;
 import dev.ritsem.node.internal.feature.HttpFeature;
+import dev.ritsem.node.internal.feature.LinkFeature;
 import dev.ritsem.node.internal.feature.NodeContext;
 import dev.ritsem.node.internal.feature.RecordFeature;
 import dev.ritsem.node.internal.feature.RegistryFeature;
@@ -82,12 +83,16 @@ final class FrontEnd {
             .map(loop -> new InProcessConnection(LISTENER, parts.threads().timer(loop)))
             .toList();
     NodeContext node = context(parts);
-    features().forEach(feature -> feature.start(node));
+    List<Feature> features = features();
+    features.forEach(feature -> feature.start(node));
     this.dispatcher =
         new RequestDispatcher(
             node.handlers()
                 .all(machine.id(), parts.images(), node.cluster().suspected(), machine.clock()),
             node.handlers().services());
+    features.stream()
+        .filter(LinkFeature.class::isInstance)
+        .forEach(feature -> feature.startServed(node));
   }
 
   private List<Feature> features() {
@@ -105,6 +110,7 @@ final class FrontEnd {
     if (cluster.mutation().hasShareGroups()) {
       features.add(new ShareFeature(groups));
     }
+    features.addAll(cluster.mutation().moreFeatures(cluster));
     return features;
   }
 
@@ -139,7 +145,7 @@ final class FrontEnd {
             parts.memory(), parts.images(), parts.replicas(), cluster.scenario()::settings),
         List::of,
         new Metrics(),
-        new RequestHandlers(machine.clock()),
+        new RequestHandlers(machine.clock(), parts.threads().blockingPool()),
         shutdown);
   }
 

@@ -68,6 +68,41 @@ enum OldBug {
           "broker.replication.hosting.ReplicaAssigner",
           "trash.foundOfDeleted(before, image).forEach(this::deleted);",
           "")),
+  /** A mirror does not tell its source which leader epoch its last batch has. */
+  LINK_IGNORES_DIVERGENCE(
+      scenario -> true,
+      "MirrorMatchesSource",
+      new SourceEdit(
+          "broker.link.MirrorPartitionCore", "continues ? at.log().latestEpoch() : -1", "-1")),
+  /** A mirror goes on although its source may have removed tombstones that it has not copied. */
+  LINK_IGNORES_EXPIRED_TOMBSTONES(
+      scenario -> scenario.cleanup().compacts(),
+      "MirrorMatchesSource|a transaction is open",
+      new SourceEdit(
+          "broker.link.MirrorPartitionCore",
+          "batches.isCompacted() && mayHaveMissedDeletions(at, nowMs)",
+          "false")),
+  /** The leader of a mirror begins its own epoch in the log. */
+  LINK_STARTS_OWN_EPOCH(
+      scenario -> true,
+      "Mirror|copy-topic",
+      new SourceEdit(
+          "broker.replication.role.LeaderRole",
+          "log.startMirroring();",
+          "log.startEpoch(epoch.value());")),
+  /** Group offsets are committed before the mirrors have their records. */
+  LINK_COMMITS_EARLY(
+      scenario -> true,
+      "OffsetsFollowRecords",
+      new SourceEdit("broker.link.LinkSync", "behind.isEmpty()", "true")),
+  /** A promotion leaves the source's transactions open. */
+  LINK_PROMOTES_WITHOUT_ABORTS(
+      scenario -> true,
+      "a transaction is open",
+      new SourceEdit(
+          "broker.metadata.topic.PartitionRegistration",
+          "new PartitionDeletion(List.of(), leaderEpoch)",
+          "PartitionDeletion.SETTLED")),
   /** A replica votes with the altered leader that it has copied. */
   COPY_VOTES_WITH_ITS_SOURCE(
       scenario -> scenario.replication().factor() == 3 && !scenario.tiered(),
@@ -437,6 +472,8 @@ enum OldBug {
   void run(long seed) {
     if (name().startsWith("UNDELETE_")) {
       UndeleteSimulationTest.run(seed);
+    } else if (name().startsWith("LINK_")) {
+      LinkSimulationTest.run(seed);
     } else {
       simulation().run(seed);
     }

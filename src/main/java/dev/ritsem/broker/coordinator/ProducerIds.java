@@ -6,9 +6,11 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ReserveProducerIds;
+import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ public final class ProducerIds {
   private static final int WAITING_MAX = 10_000;
 
   private final Controller controller;
+  private final LongSupplier lowestUsable;
 
   /** The next free id; {@code end} is exclusive. */
   private long next;
@@ -34,8 +37,12 @@ public final class ProducerIds {
 
   private boolean fetching;
 
-  public ProducerIds(Controller controller) {
+  /**
+   * @param lowestUsable see {@link ProducerIdsImage#lowestUsable}
+   */
+  public ProducerIds(Controller controller, LongSupplier lowestUsable) {
     this.controller = controller;
+    this.lowestUsable = lowestUsable;
   }
 
   /**
@@ -47,7 +54,7 @@ public final class ProducerIds {
   public CompletionStage<Long> next() {
     CompletableFuture<Long> id = new CompletableFuture<>();
     synchronized (this) {
-      if (next < end && waiting.isEmpty()) {
+      if (next < end && next >= lowestUsable.getAsLong() && waiting.isEmpty()) {
         id.complete(next++);
         return id;
       }

@@ -335,6 +335,15 @@ public final class Log implements Checkpointed {
     }
   }
 
+  /**
+   * Takes the place of {@link #startEpoch} for the leader of a mirror, whose batches bring their
+   * epochs.
+   */
+  public void startMirroring() {
+    checkUsable();
+    cleaning.endCopy();
+  }
+
   /** Batches were appended to the active segment, at this position. */
   void appended(long firstOffset, long lastOffset, int position) {
     tailOffset = firstOffset;

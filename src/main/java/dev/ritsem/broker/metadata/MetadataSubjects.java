@@ -27,6 +27,9 @@ import dev.ritsem.broker.metadata.history.HistoryControl;
 import dev.ritsem.broker.metadata.history.HistoryImage;
 import dev.ritsem.broker.metadata.history.HistoryRequest;
 import dev.ritsem.broker.metadata.image.ImageFormat;
+import dev.ritsem.broker.metadata.link.LinkControl;
+import dev.ritsem.broker.metadata.link.LinkRequest;
+import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.producer.ProducerIdControl;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest;
 import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
@@ -70,7 +73,8 @@ public final class MetadataSubjects {
               AclsImage.PART,
               BrokersImage.PART,
               TopicsImage.PART,
-              DeletedTopicsImage.PART));
+              DeletedTopicsImage.PART,
+              LinksImage.PART));
 
   /** The request types that the controller accepts. */
   public static final List<Class<?>> REQUESTS =
@@ -88,7 +92,8 @@ public final class MetadataSubjects {
           AclRequest.class,
           BrokerRequest.class,
           TopicRequest.class,
-          DeletedTopicRequest.class);
+          DeletedTopicRequest.class,
+          LinkRequest.class);
 
   private MetadataSubjects() {}
 
@@ -119,6 +124,7 @@ public final class MetadataSubjects {
             new BalanceControl(topics),
             new HistoryControl(sources.clock(), configs.brokers()),
             new AclControl(),
+            new LinkControl(topics.mirrors(), sources),
             new BrokerControl(liveness, topics),
             topics));
   }

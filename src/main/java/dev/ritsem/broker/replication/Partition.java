@@ -13,11 +13,13 @@ import dev.ritsem.broker.log.read.RemoteLog;
 import dev.ritsem.broker.replication.extension.RoleExtension;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
+import dev.ritsem.broker.replication.role.MirrorAppend;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -88,6 +90,16 @@ public interface Partition {
    *     loop of the log's owner
    */
   void append(AppendRequest request, Consumer<AppendResult> listener);
+
+  /**
+   * Appends as the leader of a mirror, and does not wait for the followers.
+   *
+   * @return the end of the log; fails with a {@link WireException}
+   */
+  default CompletionStage<Long> appendMirrored(MirrorAppend read) {
+    return CompletableFuture.failedStage(
+        new WireException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This is no mirror"));
+  }
 
   /**
    * Asks the leader's extension. The question runs on the thread of the log's owner, and must not

@@ -21,6 +21,7 @@ import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.connect.ConnectCommand;
 import dev.ritsem.tool.cli.connect.MirrorCommand;
 import dev.ritsem.tool.cli.group.GroupsCommand;
+import dev.ritsem.tool.cli.link.LinkCommand;
 import dev.ritsem.tool.cli.node.demo.BenchCommand;
 import dev.ritsem.tool.cli.node.demo.DemoCommand;
 import dev.ritsem.tool.cli.node.dump.LogCommand;
@@ -164,6 +165,8 @@ final class Ritsem extends RitsemCommand {
                       "Hand the data back to Kafka.",
                       console -> new ReleaseCommand()),
                   new Member("plan", "Preview configuration changes.", PlanCommand::new),
+                  new Member(
+                      "link", "Copy topics with equal offsets.", console -> new LinkCommand()),
                   new Member("mirror", "Mirror another cluster.", console -> new MirrorCommand()),
                   new Member("apply", "Apply configuration files.", ApplyCommand::new))),
           new CommandGroup(

@@ -77,6 +77,31 @@ public final class RitsemCalls {
   public static final RitsemCall<TopicById, Empty> PURGE_TOPIC =
       new RitsemCall<>("PurgeTopic", 0, AclOperation.DELETE, TopicById.class, Empty.class);
 
+  /** Creates a link. */
+  public static final RitsemCall<LinkDefinition, Empty> CREATE_LINK =
+      new RitsemCall<>("CreateLink", 0, ALTER, LinkDefinition.class, Empty.class);
+
+  /** Pauses, resumes or promotes a link. */
+  public static final RitsemCall<LinkChange, Empty> CHANGE_LINK =
+      new RitsemCall<>("ChangeLink", 0, ALTER, LinkChange.class, Empty.class);
+
+  /** Deletes a link without mirrors. */
+  public static final RitsemCall<LinkName, Empty> DELETE_LINK =
+      new RitsemCall<>("DeleteLink", 0, ALTER, LinkName.class, Empty.class);
+
+  /** All links, with the partitions that the broker copies. */
+  public static final RitsemCall<Empty, LinksReport> DESCRIBE_LINKS =
+      new RitsemCall<>("DescribeLinks", 0, DESCRIBE_CONFIGS, Empty.class, LinksReport.class);
+
+  /** The same between brokers, so that group offsets can wait for their records. */
+  public static final RitsemCall<Empty, LinksReport> REPORT_MIRRORS =
+      new RitsemCall<>(
+          "ReportMirrors", 0, AclOperation.CLUSTER_ACTION, Empty.class, LinksReport.class);
+
+  /** Compares a link with its source now. All but one broker respond with NOT_CONTROLLER. */
+  public static final RitsemCall<LinkName, LinkComparison> COMPARE_LINK =
+      new RitsemCall<>("CompareLink", 0, ALTER, LinkName.class, LinkComparison.class);
+
   /** From a leader to a follower: succeeds if the follower is still in the leader's epoch. */
   public static final RitsemCall<LeaderQuestion, Empty> CONFIRM_LEADER =
       new RitsemCall<>(
@@ -93,6 +118,21 @@ public final class RitsemCalls {
   public record TopicById(TopicId topicId) {
     public TopicById {
       Objects.requireNonNull(topicId);
+    }
+  }
+
+  /** The request of {@link #DELETE_LINK} and {@link #COMPARE_LINK}. */
+  public record LinkName(String name) {
+    public LinkName {
+      Objects.requireNonNull(name);
+    }
+  }
+
+  /** The request of {@link #CHANGE_LINK}. */
+  public record LinkChange(String name, LinkState state) {
+    public LinkChange {
+      Objects.requireNonNull(name);
+      Objects.requireNonNull(state);
     }
   }
 

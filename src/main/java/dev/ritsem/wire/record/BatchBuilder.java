@@ -308,4 +308,23 @@ public final class BatchBuilder implements AutoCloseable {
   private static int remaining(@Nullable ByteBuffer bytes) {
     return bytes == null ? 0 : bytes.remaining();
   }
+
+  /** A batch that takes up offsets without having records, as compaction leaves them. */
+  public static ByteBuffer empty(long offset, long upToOffset, int leaderEpoch) {
+    ByteBuffer batch =
+        ByteBuffer.allocate(RecordBatch.HEADER_BYTES)
+            .putLong(RecordBatch.BASE_OFFSET_AT, offset)
+            .putInt(
+                RecordBatch.LENGTH_AT, RecordBatch.HEADER_BYTES - RecordBatch.LOG_OVERHEAD_BYTES)
+            .putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, leaderEpoch)
+            .put(RecordBatch.MAGIC_AT, RecordBatch.MAGIC_V2)
+            .putInt(RecordBatch.LAST_OFFSET_DELTA_AT, (int) (upToOffset - 1 - offset))
+            .putLong(RecordBatch.BASE_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)
+            .putLong(RecordBatch.MAX_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)
+            .putLong(RecordBatch.PRODUCER_ID_AT, RecordBatch.NO_PRODUCER_ID)
+            .putShort(RecordBatch.PRODUCER_EPOCH_AT, (short) -1)
+            .putInt(RecordBatch.BASE_SEQUENCE_AT, RecordBatch.NO_SEQUENCE);
+    RecordBatch.at(batch, 0).writeCrc();
+    return batch;
+  }
 }

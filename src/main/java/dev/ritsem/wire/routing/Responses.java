@@ -26,14 +26,14 @@ public record Responses<K, V>(Map<K, V> values, Map<K, Throwable> failures) {
   }
 
   /** The same failure for all keys, for example that of their broker. */
-  static <K, V> Responses<K, V> failed(Collection<K> keys, Throwable cause) {
+  public static <K, V> Responses<K, V> failed(Collection<K> keys, Throwable cause) {
     Map<K, Throwable> failures = new HashMap<>();
     keys.forEach(key -> failures.put(key, cause));
     return new Responses<>(Map.of(), failures);
   }
 
   /** The responses to several requests about different keys. Waits for all of them. */
-  static <K, V> CompletionStage<Responses<K, V>> merged(
+  public static <K, V> CompletionStage<Responses<K, V>> merged(
       List<CompletionStage<Responses<K, V>>> parts) {
     List<CompletableFuture<Responses<K, V>>> running =
         parts.stream().map(CompletionStage::toCompletableFuture).toList();

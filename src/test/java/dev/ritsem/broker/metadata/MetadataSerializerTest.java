@@ -32,6 +32,10 @@ import dev.ritsem.broker.metadata.image.ClusterEvent.ClusterFormatted;
 import dev.ritsem.broker.metadata.image.ClusterEvent.ControllerElected;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.link.ClusterLink;
+import dev.ritsem.broker.metadata.link.LinkEvent;
+import dev.ritsem.broker.metadata.link.Mirror;
+import dev.ritsem.broker.metadata.link.MirrorStop;
 import dev.ritsem.broker.metadata.producer.ProducerIdsReserved;
 import dev.ritsem.broker.metadata.quorum.Voter;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
@@ -55,6 +59,8 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.voter.VotersChanged;
 import dev.ritsem.testing.ProductClasses;
+import dev.ritsem.wire.calls.LinkDefinition;
+import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.RecordedChange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -196,6 +202,33 @@ class MetadataSerializerTest {
             new TopicUndeleted(ID),
             "topic-undeleted-1",
             "bf67746f70696349645001020304050607081112131415161718ff"),
+        Arguments.of(
+            new LinkEvent.LinkChanged(
+                new ClusterLink(
+                    new LinkDefinition("a", "h:1", "", ".*", "g", "p", 2), LinkState.PAUSED)),
+            "link-changed-1",
+            "bf646c696e6bbf6a646566696e6974696f6ebf646e616d65616170626f6f747374726170"
+                + "5365727665727363683a316770726f66696c656066746f70696373622e2a6667726f7570"
+                + "736167667072656669786170717265706c69636174696f6e466163746f7202ff65737461"
+                + "746566504155534544ffff"),
+        Arguments.of(new LinkEvent.LinkDeleted("a"), "link-deleted-1", "bf646e616d656161ff"),
+        Arguments.of(
+            new LinkEvent.MirrorCreated(new Mirror(ID, "t", ID, 1, List.of())),
+            "mirror-created-1",
+            "bf666d6972726f72bf67746f706963496450010203040506070811121314151617186b73"
+                + "6f75726365546f706963617468736f757263654964500102030405060708111213141516"
+                + "17186c636175676874557041744d73016773746f707065649fffffff"),
+        Arguments.of(
+            new LinkEvent.MirrorCaughtUp(ID, 2),
+            "mirror-caught-up-1",
+            "bf67746f706963496450010203040506070811121314151617186674696d654d7302ff"),
+        Arguments.of(
+            new LinkEvent.MirrorStopped(
+                ID, List.of(new MirrorStop(1, MirrorStop.Reason.DIVERGED, 3))),
+            "mirror-stopped-1",
+            "bf67746f706963496450010203040506070811121314151617186573746f70739fbf6970"
+                + "6172746974696f6e0166726561736f6e68444956455247454469656e644f666673657403"
+                + "ffffff"),
         Arguments.of(
             new TopicPurged(ID),
             "topic-purged-1",

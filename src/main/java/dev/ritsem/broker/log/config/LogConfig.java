@@ -210,6 +210,13 @@ public final class LogConfig {
     return flushMs;
   }
 
+  /**
+   * Whether a link copies the records from another cluster, which also decides when they expire.
+   */
+  public boolean isMirror() {
+    return !value(TopicSettings.MIRROR_LINK).isEmpty();
+  }
+
   /** Whether old segments are deleted. */
   public boolean deletes() {
     return cleanupPolicy().contains("delete");
@@ -284,12 +291,12 @@ public final class LogConfig {
 
   /** In bytes; negative is without limit. */
   public long retentionBytes() {
-    return value(TopicSettings.RETENTION_BYTES);
+    return isMirror() ? -1 : value(TopicSettings.RETENTION_BYTES);
   }
 
   /** In milliseconds; negative is without limit. */
   public long retentionMs() {
-    return value(TopicSettings.RETENTION_MS);
+    return isMirror() ? -1 : value(TopicSettings.RETENTION_MS);
   }
 
   /** Minimum share of dirty bytes for compaction. */

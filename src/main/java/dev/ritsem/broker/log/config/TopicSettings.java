@@ -231,6 +231,13 @@ public final class TopicSettings {
       TopicSetting.like(LogSettings.MIN_INSYNC_RACKS, LogSettings.MIN_INSYNC_RACKS.name());
 
   /** A setting of Ritsem only. */
+  public static final TopicSetting<String> MIRROR_LINK =
+      TopicSetting.of(Setting.ofString("ritsem.mirror.link"), "")
+          .documentation(
+              "The link that copies this topic from another cluster. Clients cannot write to such a topic, and cannot change this setting. Only Ritsem has it.")
+          .build();
+
+  /** A setting of Ritsem only. */
   public static final TopicSetting<String> MANAGED_BY =
       TopicSetting.of(Setting.ofString("ritsem.managed.by"), "")
           .documentation(
@@ -314,6 +321,7 @@ public final class TopicSettings {
           KEY_SCHEMA_VALIDATION,
           MANAGED_BY,
           MIN_INSYNC_RACKS,
+          MIRROR_LINK,
           RECORD_TTL_MS,
           VALUE_SCHEMA_VALIDATION,
           SEGMENT_BYTES,

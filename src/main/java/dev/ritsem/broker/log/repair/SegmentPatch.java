@@ -32,7 +32,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -597,22 +596,7 @@ public final class SegmentPatch {
   /** A batch without records, as compaction leaves them. */
   public ByteBuffer emptyBatch(long offset, long upToOffset) {
     int epoch = epochs.epochAt(Math.max(offset, log.logStartOffset()));
-    ByteBuffer batch =
-        ByteBuffer.allocate(RecordBatch.HEADER_BYTES)
-            .putLong(RecordBatch.BASE_OFFSET_AT, offset)
-            .putInt(
-                RecordBatch.LENGTH_AT, RecordBatch.HEADER_BYTES - RecordBatch.LOG_OVERHEAD_BYTES)
-            .putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, epoch)
-            .put(RecordBatch.MAGIC_AT, RecordBatch.MAGIC_V2)
-            .putInt(RecordBatch.LAST_OFFSET_DELTA_AT, (int) (upToOffset - 1 - offset))
-            .putLong(RecordBatch.BASE_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)
-            .putLong(RecordBatch.MAX_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)
-            .putLong(RecordBatch.PRODUCER_ID_AT, RecordBatch.NO_PRODUCER_ID)
-            .putShort(RecordBatch.PRODUCER_EPOCH_AT, (short) -1)
-            .putInt(RecordBatch.BASE_SEQUENCE_AT, RecordBatch.NO_SEQUENCE);
-    CRC32C checksum = new CRC32C();
-    checksum.update(batch.duplicate().position(RecordBatch.ATTRIBUTES_AT));
-    return batch.putInt(RecordBatch.CRC_AT, (int) checksum.getValue());
+    return BatchBuilder.empty(offset, upToOffset, epoch);
   }
 
   /** Removes the temporary file. */

@@ -54,12 +54,7 @@ final class PartitionCreation {
           throw RequestLimits.excessive();
         }
         roomLeft -= additional;
-        InSyncRacks racks = InSyncRacks.of(image, topic.configs(), configRules);
-        List<PartitionRegistration> added =
-            racks.admit(
-                topic.name(),
-                topic.partitions().size(),
-                plan(image, racks, topic, request, additional));
+        List<PartitionRegistration> added = added(image, topic, request);
         PartitionsCreated event =
             EventWrites.checked(
                 new PartitionsCreated(topic.id(), topic.partitions().size(), added));
@@ -71,6 +66,14 @@ final class PartitionCreation {
       }
     }
     return new ControllerResult<>(validateOnly ? List.of() : events, results);
+  }
+
+  /** The new partitions for a count that is higher than the present one. */
+  List<PartitionRegistration> added(ClusterImage image, TopicImage topic, NewPartitions request) {
+    int present = topic.partitions().size();
+    InSyncRacks racks = InSyncRacks.of(image, topic.configs(), configRules);
+    return racks.admit(
+        topic.name(), present, plan(image, racks, topic, request, request.totalCount() - present));
   }
 
   private static TopicImage require(ClusterImage image, String name) {
@@ -98,6 +101,12 @@ final class PartitionCreation {
       throw new WireException(
           ErrorCode.INVALID_PARTITIONS,
           "Partitions cannot be added to %s: nodes would not find the remote segments."
+              .formatted(topic.name()));
+    }
+    if (!MirrorTopics.linkOf(topic).isEmpty()) {
+      throw new WireException(
+          ErrorCode.INVALID_PARTITIONS,
+          "Partitions cannot be added to %s: it is a mirror, and gets those of its source."
               .formatted(topic.name()));
     }
     if (KeyIndexRules.isIndexed(topic.configs())) {

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 /**
  * What a partition keeps from the deletions of its topic. Transactions that were open in it may
  * have ended while it had no leader, so a leader writes their markers before any other record. Once
- * these are committed, only {@link #SETTLED} remains.
+ * these are committed, only {@link #SETTLED} remains. The promotion of a mirror ends its
+ * transactions in the same way.
  *
  * @param markers those that the partition has missed, the oldest first
  * @param abortsBeforeEpoch further markers may be unknown, so the other open transactions that

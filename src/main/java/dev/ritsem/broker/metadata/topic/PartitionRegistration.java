@@ -239,6 +239,34 @@ public record PartitionRegistration(
     return next(isr, leader).with(eligibleLeaders, recovery().with(next), offlineReplicas);
   }
 
+  /** The next registration, which differs only in a higher leader epoch. */
+  PartitionRegistration inLeaderEpoch(int epoch) {
+    return new PartitionRegistration(
+        replicas,
+        isr,
+        eligibleLeaders,
+        lacksRacks,
+        storedRecovery,
+        addingReplicas,
+        removingReplicas,
+        leader,
+        epoch,
+        partitionEpoch + 1,
+        offlineReplicas);
+  }
+
+  /**
+   * The next registration of a mirror that becomes writable. Its open transactions have no
+   * coordinator here.
+   */
+  PartitionRegistration promoted() {
+    return inLeaderEpoch(leaderEpoch + 1)
+        .with(
+            eligibleLeaders,
+            recovery().with(new PartitionDeletion(List.of(), leaderEpoch)),
+            offlineReplicas);
+  }
+
   /** Whether a deleted partition neither has a marker, nor has given up on its transaction. */
   boolean misses(TransactionEnd marker) {
     return !abortsTransactions()

@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.log.config.KeyIndexRules;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigDifference;
@@ -102,7 +103,10 @@ final class TopicConfigChanges {
     ConfigOperation.check(alteration.operations());
     TopicImage topic = TopicsImage.of(image).find(alteration.topic());
     Map<String, String> present = topic == null ? Map.of() : topic.configs();
-    Map<String, String> after = new TreeMap<>(alteration.replaceAll() ? Map.of() : present);
+    Map<String, String> after = new TreeMap<>(present);
+    if (alteration.replaceAll()) {
+      after.keySet().retainAll(Set.of(TopicSettings.MIRROR_LINK.name()));
+    }
     for (ConfigOperation operation : alteration.operations()) {
       String value = operation.applyTo(list(image, operation.key(), present));
       if (value == null) {
@@ -115,6 +119,7 @@ final class TopicConfigChanges {
       throw WireException.invalidRequest("Default topic resources are not allowed.");
     }
     TopicNames.validate(alteration.topic());
+    MirrorTopics.checkSameLink(present, after);
     rules.validate(after);
     rules.validateChange(present, after);
     SchemasTopic.checkConfigs(alteration.topic(), after);

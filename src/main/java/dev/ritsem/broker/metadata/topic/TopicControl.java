@@ -126,6 +126,11 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
         (image, request) -> election.elect(image, request.type(), request.partitions()));
   }
 
+  /** The changes that links make. */
+  public MirrorTopics mirrors() {
+    return new MirrorTopics(creation, partitionCreation, configChanges, mutations);
+  }
+
   /** Decides on reassignments of clients; the balancer registers it, because it gives way. */
   public ControllerResult<List<PartitionResult>> reassign(
       ClusterImage image, AlterReassignments request) {

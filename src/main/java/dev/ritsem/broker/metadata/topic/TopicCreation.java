@@ -189,6 +189,7 @@ final class TopicCreation {
           ErrorCode.INVALID_CONFIG,
           "Null value not supported for topic configs: " + ClientNames.quoted(",", withoutValue));
     }
+    MirrorTopics.checkSameLink(Map.of(), given);
     configRules.validate(given);
     return given;
   }

@@ -118,6 +118,7 @@ final class IdleReplicas {
         && config.deletes()
         && !config.compacts()
         && !config.isTiered()
+        && !config.isMirror()
         && !config.value(TopicSettings.DELAYED_DELIVERY);
   }
 

@@ -433,7 +433,7 @@ final class ReplicaDirectory implements LogHome {
       reportLosses(log, manifest, failedLog);
     }
     noteOwner(id);
-    if (decided.role() instanceof Leader leader) {
+    if (decided.role() instanceof Leader leader && !config.isMirror()) {
       // Mostly it leads in the same epoch again; then its owner has nothing to write on its loop.
       log.startEpoch(leader.leaderEpoch().value());
     }

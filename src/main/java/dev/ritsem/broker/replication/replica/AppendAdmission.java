@@ -3,6 +3,7 @@ package dev.ritsem.broker.replication.replica;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.WireException;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.log.Log;
@@ -10,6 +11,8 @@ import dev.ritsem.broker.log.directory.DiskReserve;
 import dev.ritsem.broker.log.directory.DiskReserve.Writer;
 import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendRequest.Requester;
+import dev.ritsem.broker.replication.role.MirrorAppend;
+import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.RecordBatch;
 import java.util.List;
 import java.util.function.Supplier;
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * the log's owner.
  */
 final class AppendAdmission {
+  private static final String DISK_IS_FULL =
+      "The leader's disk is full. Writes resume when retention or a deletion has freed space";
+
   /** Followers and readers within the node hold whole batches, outside of the budget. */
   private final long batchBytesMax;
 
@@ -50,10 +56,7 @@ final class AppendAdmission {
     String account = request.account();
     // A delayed record is acknowledged already, perhaps by a node with a larger heap.
     if (first.sizeInBytes() > batchBytesMax && !first.isDelivered()) {
-      return new Refusal(
-          ErrorCode.MESSAGE_TOO_LARGE,
-          "A batch of %s bytes is too large: the limit is %s, a 32nd of the node's heap"
-              .formatted(first.sizeInBytes(), batchBytesMax));
+      return new Refusal(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(first));
     }
     if (!first.isControl() && (account != null || !isOfBrokers)) {
       MemoryBudget.Refusal refusal = memory.admit(request, log, followers).orElse(null);
@@ -72,6 +75,33 @@ final class AppendAdmission {
         request.requester() == Requester.CLIENT
             ? ErrorCode.KAFKA_STORAGE_ERROR
             : ErrorCode.NOT_ENOUGH_REPLICAS,
-        "The leader's disk is full. Writes resume when retention or a deletion has freed space");
+        DISK_IS_FULL);
+  }
+
+  /**
+   * The same for the batches of a mirror.
+   *
+   * @throws WireException if they must wait
+   */
+  void check(MirrorAppend read, Log log) {
+    for (RecordBatch batch : BatchIterator.over(read.batches().duplicate())) {
+      if (batch.sizeInBytes() > batchBytesMax) {
+        throw new WireException(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(batch));
+      }
+      if (memory.lacksRoomForMirrored(batch, log)) {
+        throw new WireException(
+            ErrorCode.NOT_ENOUGH_REPLICAS,
+            "The leader has no memory for more producer IDs. Increase its heap");
+      }
+    }
+    if (read.batches().hasRemaining()
+        && !reserve.take(Writer.PRODUCER, read.batches().remaining())) {
+      throw new WireException(ErrorCode.KAFKA_STORAGE_ERROR, DISK_IS_FULL);
+    }
+  }
+
+  private String tooLarge(RecordBatch batch) {
+    return "A batch of %s bytes is too large: the limit is %s, a 32nd of the node's heap"
+        .formatted(batch.sizeInBytes(), batchBytesMax);
   }
 }

@@ -162,6 +162,14 @@ final class LogMemory {
     return from >= response.highWatermark() && (keepsUp || !(isUnknown || budget.isExhausted()));
   }
 
+  /** Whether the leader of a mirror must wait with a batch, because it brings a new producer. */
+  boolean lacksRoomForMirrored(RecordBatch batch, Log log) {
+    return budget.isShort()
+        && (budget.isOverfull() || budget.isExhausted())
+        && log.footprint().producerCount() >= ProducerStates.FEW
+        && log.producers().isNew(batch);
+  }
+
   /** Decides whether an append may add a producer or a segment; empty if it may. */
   Optional<MemoryBudget.Refusal> admit(
       AppendRequest request, Log log, Supplier<List<BrokerId>> followers) {

@@ -132,6 +132,7 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
         .onMessage(LogOwnerCommand.RoleTimeReached.class, message -> onRoleTimeReached())
         .onMessage(LogOwnerCommand.Maintain.class, message -> maintain(message.task()))
         .onMessage(LogOwnerCommand.RunOnLog.class, this::onRunOnLog)
+        .onMessage(LogOwnerCommand.AppendMirrored.class, this::onAppendMirrored)
         .onMessage(LogOwnerCommand.DeleteRecords.class, this::onDeleteRecords)
         .onMessage(LogOwnerCommand.ListProducers.class, this::onListProducers)
         .onMessage(LogOwnerCommand.AskLeader.class, this::onAskLeader)
@@ -297,6 +298,28 @@ public final class LogOwner extends AbstractBehavior<LogOwnerCommand> {
         memory.appended(request(), log);
       }
     }
+  }
+
+  private Behavior<LogOwnerCommand> onAppendMirrored(LogOwnerCommand.AppendMirrored request) {
+    LeaderRole leader = role.leader();
+    Log open = log;
+    if (leader == null || open == null) {
+      UndeliveredRequests.answer(request);
+      return this;
+    }
+    long startOffset = open.logStartOffset();
+    try {
+      admission.check(request.read(), open);
+      leader.appendMirrored(request.read());
+      request.reply().complete(open.view().logEndOffset());
+    } catch (WireException refused) {
+      request.reply().completeExceptionally(refused);
+    }
+    if (log != null) {
+      manifests.sendIfOutdated(open);
+      memory.replayed(open);
+    }
+    return open.logStartOffset() > startOffset ? maintain(Maintenance.RETENTION) : this;
   }
 
   private void applyRetention(Log open) {

@@ -26,6 +26,7 @@ import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.FollowerRole;
 import dev.ritsem.broker.replication.role.LeaderAndIsr;
 import dev.ritsem.broker.replication.role.LeaderRole;
+import dev.ritsem.broker.replication.role.MirrorAppend;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +102,9 @@ public sealed interface LogOwnerCommand {
       }
     }
   }
+
+  record AppendMirrored(MirrorAppend read, CompletableFuture<Long> reply, ReplicaHandle target)
+      implements LogOwnerCommand, DeadLetterSuppression {}
 
   record DeleteRecords(
       long beforeOffset, CompletableFuture<DeleteRecordsResult> reply, ReplicaHandle target)

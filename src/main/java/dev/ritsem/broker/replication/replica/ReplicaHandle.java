@@ -32,6 +32,7 @@ import dev.ritsem.broker.replication.role.AppendRequest;
 import dev.ritsem.broker.replication.role.AppendResult;
 import dev.ritsem.broker.replication.role.IsrHandover;
 import dev.ritsem.broker.replication.role.LeaderRole;
+import dev.ritsem.broker.replication.role.MirrorAppend;
 import dev.ritsem.broker.replication.role.RefusedBatches;
 import dev.ritsem.broker.replication.role.VerificationGuard;
 import dev.ritsem.broker.replication.role.VerificationGuards;
@@ -444,6 +445,13 @@ public final class ReplicaHandle implements Partition {
       askOwner(new LogOwnerCommand.DeleteRecords(beforeOffset, reply, this));
     }
     return reply.whenComplete((result, fault) -> deletions.decrementAndGet());
+  }
+
+  @Override
+  public CompletionStage<Long> appendMirrored(MirrorAppend read) {
+    CompletableFuture<Long> reply = new CompletableFuture<>();
+    askOwner(new LogOwnerCommand.AppendMirrored(read, reply, this));
+    return reply;
   }
 
   @Override

@@ -118,7 +118,8 @@ final class RoleSwitcher implements ReplicaRole.Owner {
     ReplicaStatus before = partition.status();
     assignedPartitionEpoch = committed.partitionEpoch();
     boolean sameEpoch = before.leaderEpoch().equals(committed.leaderEpoch());
-    if (role instanceof LeaderRole leader) {
+    if (role instanceof LeaderRole leader
+        && (sameEpoch || leader.isMirror() == before.config().isMirror())) {
       if (sameEpoch) {
         leader.isrCommitted(committed);
       } else {
@@ -144,7 +145,8 @@ final class RoleSwitcher implements ReplicaRole.Owner {
             parts.node(),
             this);
     role = leader;
-    extension = beginExtension(log, leader);
+    // For its extension, the leader of a mirror follows.
+    extension = beginExtension(log, leader.isMirror() ? null : leader);
     if (fromIdle == null) {
       partition.fetchTarget().leadershipBegins();
     } else {

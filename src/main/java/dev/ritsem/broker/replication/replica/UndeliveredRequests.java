@@ -53,6 +53,8 @@ public final class UndeliveredRequests {
     } else if (message instanceof LogOwnerCommand.DeleteRecords request) {
       AppendResult refusal = request.target().refusal();
       request.reply().complete(DeleteRecordsResult.failed(refusal.error(), refusal.message()));
+    } else if (message instanceof LogOwnerCommand.AppendMirrored request) {
+      request.reply().completeExceptionally(refusalOf(request.target()));
     } else if (message instanceof LogOwnerCommand.ListProducers request) {
       request.reply().completeExceptionally(refusalOf(request.target()));
     } else if (message instanceof LogOwnerCommand.AskLeader<?, ?> request) {

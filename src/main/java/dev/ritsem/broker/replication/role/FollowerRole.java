@@ -376,8 +376,10 @@ public final class FollowerRole implements ReplicaRole {
    */
   private void markCopies(ByteBuffer batches, long leadersHighWatermark) {
     long from = log.view().logEndOffset();
+    // All epochs of a mirror are those of its source.
     boolean isOld =
-        RecordBatch.fits(batches, batches.position())
+        !config.isMirror()
+            && RecordBatch.fits(batches, batches.position())
             && RecordBatch.at(batches, batches.position()).partitionLeaderEpoch()
                 < leaderEpoch.value();
     // A comparison reaches the end of the earlier epochs in any case.

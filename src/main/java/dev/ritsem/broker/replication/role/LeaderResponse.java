@@ -97,7 +97,9 @@ public final class LeaderResponse {
   private static @Nullable FollowerFetchResponse parted(
       LogView view, FollowerFetchRequest request) {
     if (request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH) {
-      OffsetAndEpoch end = view.endOffsetFor(request.lastFetchedEpoch());
+      // The follower of a mirror can have an epoch of the source that its new leader lacks.
+      OffsetAndEpoch end =
+          view.endOffsetFor(Math.min(request.lastFetchedEpoch(), view.latestEpoch()));
       if (end.leaderEpoch() != UNKNOWN_EPOCH
           && (end.leaderEpoch() < request.lastFetchedEpoch()
               || end.offset() < request.fetchOffset())) {

@@ -14,12 +14,14 @@ import dev.ritsem.broker.log.LogAppend;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.disk.BrokenLogException;
 import dev.ritsem.broker.log.disk.LogIoException;
+import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.topic.AlterPartitionResult;
 import dev.ritsem.broker.metadata.topic.IsrMember;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
 import dev.ritsem.broker.metadata.topic.PartitionDeletion;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.wire.record.RecordBatch;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -58,6 +60,9 @@ public final class LeaderRole implements ReplicaRole {
   /** Deletions that wait for the journal and for the followers, by their log start offset. */
   private final WaitingAppends<Consumer<ErrorCode>> deletions =
       new WaitingAppends<>(WAITING_DELETIONS_MAX);
+
+  /** A promotion ends this role, and begins another one in a new leader epoch. */
+  private final boolean isMirror;
 
   private LogConfig config;
 
@@ -147,6 +152,7 @@ public final class LeaderRole implements ReplicaRole {
     this.owner = owner;
     this.candidates = node.candidates().limitedTo(owner::mayRejoin);
     this.config = config;
+    this.isMirror = config.isMirror();
     this.awaitsFlush = tooManyUnflushed();
     long highWatermark = log.view().highWatermark();
     long logEnd = log.view().logEndOffset();
@@ -165,8 +171,21 @@ public final class LeaderRole implements ReplicaRole {
     confirmedEnd = highWatermark;
     confirmOnlyCopy();
     log.integrity().rejectEpochAfter(core.leaderEpoch().value());
-    log.startEpoch(core.leaderEpoch().value());
+    startEpoch(core.leaderEpoch());
     log.advanceHighWatermark(core.highWatermark());
+  }
+
+  private void startEpoch(LeaderEpoch epoch) {
+    if (isMirror) {
+      log.startMirroring();
+    } else {
+      log.startEpoch(epoch.value());
+    }
+  }
+
+  /** Whether only {@link #appendMirrored} adds records. */
+  public boolean isMirror() {
+    return isMirror;
   }
 
   public void begin() {
@@ -223,6 +242,17 @@ public final class LeaderRole implements ReplicaRole {
   public void append(AppendRequest request, Consumer<AppendResult> listener) {
     RecordBatch first = request.firstBatch();
     ErrorCode admitted = admits(request);
+    if (admitted == ErrorCode.POLICY_VIOLATION && first.isControl()) {
+      // The transaction cannot have records in a mirror, and must be able to end.
+      acknowledge(
+          listener,
+          AppendResult.stored(
+              AppendResult.NO_OFFSET,
+              LogAppend.NO_LOG_APPEND_TIME,
+              log.logStartOffset(),
+              core.leaderEpoch().value()));
+      return;
+    }
     if (admitted != ErrorCode.NONE) {
       refuse(first, listener, admitted, refusal(admitted));
       return;
@@ -260,6 +290,44 @@ public final class LeaderRole implements ReplicaRole {
     afterChange();
   }
 
+  /**
+   * Appends what the source of a mirror has sent, and follows its log start offset.
+   *
+   * @throws WireException FENCED_LEADER_EPOCH if the read is outdated, CORRUPT_MESSAGE,
+   *     KAFKA_STORAGE_ERROR, or as {@link #checkCanCommit}
+   */
+  public void appendMirrored(MirrorAppend read) {
+    LogView before = log.view();
+    if (!isMirror
+        || read.leaderEpoch() != core.leaderEpoch().value()
+        || read.fromOffset() != before.logEndOffset()) {
+      throw new WireException(
+          ErrorCode.FENCED_LEADER_EPOCH, refusal(ErrorCode.FENCED_LEADER_EPOCH));
+    }
+    checkCanCommit();
+    try {
+      for (ByteBuffer batches :
+          MirrorGaps.bridge(read, before.latestEpoch(), log.producers()::listing)) {
+        log.appendAsFollower(batches);
+        confirmOnlyCopy();
+        logGrew(nowMs());
+      }
+      long startOffset = Math.min(read.sourceStartOffset(), log.highWatermark());
+      if (startOffset > before.logStartOffset()) {
+        core.deletedBefore(log.deleteRecordsBefore(startOffset), nowMs());
+      }
+    } catch (WireException refused) {
+      afterChange();
+      throw refused;
+    } catch (RuntimeException | Error fault) {
+      HeapExhaustion.report(fault);
+      appendFailed(fault);
+      throw new WireException(ErrorCode.KAFKA_STORAGE_ERROR, "The append failed");
+    }
+    lacksFiles = false;
+    afterChange();
+  }
+
   private void appendFailed(Throwable fault) {
     if (fault instanceof LogIoException && FileFaults.isPassing(fault)) {
       // The log is unchanged, and the batch is appended again.
@@ -276,7 +344,8 @@ public final class LeaderRole implements ReplicaRole {
    * Ends the transactions that a deletion of the topic has left open, now or as soon as possible.
    */
   public void continueAfter(PartitionDeletion past) {
-    deletion = past;
+    // The transactions of a mirror end as its source decides.
+    deletion = isMirror ? PartitionDeletion.SETTLED : past;
     watchIfUnsettled();
     var _ = endInterruptedTransactions();
   }
@@ -311,7 +380,7 @@ public final class LeaderRole implements ReplicaRole {
     if (!ending.isDecided()) {
       logger.warn(
           "{}: aborted the transaction of producer {} from offset {}, which was open when the topic"
-              + " was deleted. It may have been committed in other topics",
+              + " was deleted or promoted. It may have been committed in other topics",
           log.id().topicPartition(),
           ending.marker().producerId(),
           ending.firstOffset());
@@ -377,7 +446,7 @@ public final class LeaderRole implements ReplicaRole {
     if (!request.isExpectedUnder(core.leaderEpoch().value())) {
       return ErrorCode.FENCED_LEADER_EPOCH;
     }
-    return core.admits(request.wantsAllReplicas());
+    return isMirror ? ErrorCode.POLICY_VIOLATION : core.admits(request.wantsAllReplicas());
   }
 
   /** Answers an append that was not stored, and remembers that for the batches behind it. */
@@ -416,6 +485,7 @@ public final class LeaderRole implements ReplicaRole {
   private String refusal(ErrorCode error) {
     return switch (error) {
       case NOT_LEADER_OR_FOLLOWER -> "This broker cannot confirm that it is still the leader";
+      case POLICY_VIOLATION -> "The topic is a read-only mirror until its link is promoted";
       case FENCED_LEADER_EPOCH -> "The leader epoch is " + core.leaderEpoch().value();
       case NOT_ENOUGH_REPLICAS ->
           core.lacksReplicas()
@@ -447,6 +517,9 @@ public final class LeaderRole implements ReplicaRole {
    * @throws WireException POLICY_VIOLATION or OFFSET_OUT_OF_RANGE
    */
   public long deleteRecordsBefore(long beforeOffset) {
+    if (isMirror) {
+      throw new WireException(ErrorCode.POLICY_VIOLATION, refusal(ErrorCode.POLICY_VIOLATION));
+    }
     if (!config.deletes()) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
@@ -625,7 +698,7 @@ public final class LeaderRole implements ReplicaRole {
 
   /** This broker stays leader in a newer epoch; appends continue to wait. */
   public void continueIn(LeaderAndIsr committed) {
-    log.startEpoch(committed.leaderEpoch().value());
+    startEpoch(committed.leaderEpoch());
     long before = core.highWatermark();
     core.continueIn(committed, nowMs());
     progressed(before);

@@ -52,6 +52,7 @@ public final class ClusterMonitor {
     return logDirectories(state)
         .thenCombine(groupLags(state), (disks, lags) -> HealthRules.of(state, disks, lags))
         .thenCombine(connectors(state), HealthRules::with)
+        .thenCombine(LinkProblems.read(reader, state), HealthRules::plus)
         .thenCombine(balancerStatus(state), HealthRules::with);
   }
 

@@ -44,6 +44,7 @@ public final class HealthRules {
           STOPPED_BY_RESTARTS,
           FAILED_CONNECTORS,
           NO_RACK,
+          LinkProblems.KIND,
           Redundancy.FEW_VOTERS,
           Redundancy.UNREPLICATED,
           RestartProblems.REPEATED,
@@ -128,7 +129,7 @@ public final class HealthRules {
 
   /** Adds what has failed in Kafka Connect. */
   public static Health with(Health health, Connectors connectors) {
-    List<Problem> all = new ArrayList<>(health.problems());
+    List<Problem> all = new ArrayList<>();
     List<String> failed = connectors.failed();
     if (!failed.isEmpty()) {
       all.add(
@@ -143,6 +144,13 @@ public final class HealthRules {
     if (!connectors.missing().isEmpty()) {
       all.add(unknown(List.of(connectors.missing()), /* exceedsHeap= */ false));
     }
+    return plus(health, all);
+  }
+
+  /** Adds problems, which may change the status and the summary. */
+  static Health plus(Health health, List<Problem> more) {
+    List<Problem> all = new ArrayList<>(health.problems());
+    all.addAll(more);
     all.sort(Comparator.comparing(Problem::severity).reversed());
     Status worst = all.isEmpty() ? Status.HEALTHY : all.get(0).severity();
     return new Health(

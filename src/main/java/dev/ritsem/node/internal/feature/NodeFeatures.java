@@ -69,6 +69,7 @@ public final class NodeFeatures {
         new ClusterFeature(resources),
         new InternalTopicsFeature(groups, transactions, shares, tier, registry),
         new BalanceFeature(),
+        new LinkFeature(LinkFeature::connectedSources),
         new SecurityFeature(),
         new DelegationTokenFeature(),
         new QuotaFeature(),

@@ -17,6 +17,7 @@ import dev.ritsem.broker.server.handler.group.FindCoordinatorHandler;
 import dev.ritsem.wire.calls.RitsemCall;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.EnvelopeRequestData;
@@ -39,10 +40,13 @@ public final class RequestHandlers {
   private RequestServices services = RequestServices.NONE;
 
   public RequestHandlers(Clock clock) {
+    this(clock, IdleThreads.of("ritsem-calls", CALL_THREADS));
+  }
+
+  /** With the threads on which the calls of Ritsem's own API run. */
+  public RequestHandlers(Clock clock, Executor callThreads) {
     this.calls =
-        new RitsemCallHandler(
-            new UserThreads(
-                IdleThreads.of("ritsem-calls", CALL_THREADS), CALL_THREADS, clock::threadCpuNanos));
+        new RitsemCallHandler(new UserThreads(callThreads, CALL_THREADS, clock::threadCpuNanos));
     this.registry = calls;
   }
 

@@ -19,6 +19,7 @@ import dev.ritsem.broker.coordinator.transaction.TransactionStateMachineFactory;
 import dev.ritsem.broker.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionEvent;
 import dev.ritsem.broker.coordinator.transaction.record.TransactionRecordFormat;
+import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
 import dev.ritsem.broker.replication.dispatch.ActorDispatchers;
 import dev.ritsem.broker.server.handler.PartitionLookup;
 import dev.ritsem.broker.server.handler.group.TxnOffsetCommitHandler;
@@ -92,7 +93,9 @@ public final class TransactionFeature implements Feature {
     CoordinatorRuntime<TransactionEvent, TransactionRequest, TransactionStateMachine> runtime =
         runtime(node, settings, topic, markers);
     node.shutdown().onUnbind("transactions", runtime::close);
-    ProducerIds producerIds = new ProducerIds(node.controller());
+    ProducerIds producerIds =
+        new ProducerIds(
+            node.controller(), () -> ProducerIdsImage.of(node.images().current()).lowestUsable());
     TransactionCoordinator transactions =
         new TransactionCoordinator(runtime, producerIds::next, node.clock(), groups.patterns());
     markers.reportTo(transactions);

@@ -293,7 +293,8 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
           open -> find(topic, wanted, request, version, turns), turns.executor());
     }
     boolean readCommitted = request.isolationLevel() == READ_COMMITTED;
-    long end = readCommitted ? view.lastStableOffset() : view.highWatermark();
+    long committedEnd = readCommitted ? view.lastStableOffset() : view.highWatermark();
+    long end = request.replicaId() == DEBUGGING_REPLICA ? view.logEndOffset() : committedEnd;
     boolean catchesUp = view.highWatermark() < partition.epochStart();
     return (wanted.timestamp() >= 0
             ? view.offsetForTimestamp(

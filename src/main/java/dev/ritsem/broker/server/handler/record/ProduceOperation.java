@@ -96,9 +96,13 @@ final class ProduceOperation {
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
           ErrorCode.UNKNOWN_TOPIC_ID);
 
-  /** These codes also stand for a lack of memory or disk space, so they come with their reason. */
+  /**
+   * These codes also stand for a lack of memory or disk space, or for a mirror, so they come with
+   * their reason.
+   */
   private static final Set<ErrorCode> AMBIGUOUS =
-      EnumSet.of(ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.KAFKA_STORAGE_ERROR);
+      EnumSet.of(
+          ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.POLICY_VIOLATION);
 
   private final ProduceRequestData request;
   private final RequestContext context;

@@ -24,7 +24,7 @@ class InitProducerIdHandlerTest {
   private final CoreController controller = CoreController.ofBrokers(1);
   private final RecordedTransactions transactions = new RecordedTransactions();
   private final InitProducerIdHandler handler =
-      new InitProducerIdHandler(new ProducerIds(controller), transactions.coordinator());
+      new InitProducerIdHandler(new ProducerIds(controller, () -> 0), transactions.coordinator());
 
   static Stream<Short> versions() {
     return HandlerCalls.versionsOf(ApiKeys.INIT_PRODUCER_ID);
@@ -47,7 +47,7 @@ class InitProducerIdHandlerTest {
       assertThat(ids.add(call(5, idempotent()).producerId())).isTrue();
     }
     InitProducerIdHandler restarted =
-        new InitProducerIdHandler(new ProducerIds(controller), transactions.coordinator());
+        new InitProducerIdHandler(new ProducerIds(controller, () -> 0), transactions.coordinator());
     InitProducerIdResponseData response =
         HandlerCalls.call(restarted, 5, idempotent(), InitProducerIdResponseData.class);
 

@@ -1,0 +1,184 @@
+package dev.ritsem.broker.link;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.LeadershipLease;
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.CoalescedTask;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.FairExecutor;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.Timers;
+import dev.ritsem.broker.metadata.controller.Controller;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.link.ClusterLink;
+import dev.ritsem.broker.metadata.link.LinksImage;
+import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
+import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.wire.calls.LinkComparison;
+import dev.ritsem.wire.calls.LinkState;
+import dev.ritsem.wire.calls.LinksReport;
+import dev.ritsem.wire.calls.LinksReport.Progress;
+import dev.ritsem.wire.routing.BrokerClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs this broker's part of the links in the metadata. Without a link it has no task and no timer.
+ * Thread-safe.
+ */
+public final class RunningLinks {
+  private final Parts node;
+  private final Executor thread;
+  private final CoalescedTask update;
+
+  /** Changed on {@link #thread}. */
+  private final Map<String, RunningLink> running = new ConcurrentHashMap<>();
+
+  private volatile boolean isUsed;
+  private volatile boolean isClosed;
+
+  /**
+   * What links need of their node.
+   *
+   * @param brokers of this cluster
+   * @param threads may block
+   * @param intervalMs between two rounds of {@link LinkSync}
+   */
+  public record Parts(
+      BrokerId self,
+      ImagePublisher images,
+      Controller controller,
+      Replicas replicas,
+      BrokerClient brokers,
+      LeadershipLease lease,
+      LinkSources sources,
+      Executor threads,
+      Clock clock,
+      Timers timers,
+      long intervalMs) {}
+
+  public RunningLinks(Parts node) {
+    this.node = node;
+    this.thread = FairExecutor.inOrder(node.threads(), 1).of(this);
+    this.update = new CoalescedTask(thread, this::followImage);
+  }
+
+  /** Called with each image. */
+  public void imageChanged(ClusterImage image) {
+    if (LinksImage.of(image).links().size() > 0 || isUsed) {
+      isUsed = true;
+      update.request();
+    }
+  }
+
+  private void followImage() {
+    LinksImage links = LinksImage.of(node.images().current());
+    for (RunningLink link : List.copyOf(running.values())) {
+      if (!new ClusterLink(link.definition(), LinkState.FOLLOWING)
+          .equals(links.links().get(link.definition().name()))) {
+        running.remove(link.definition().name());
+        Callbacks.logFailure(link.close());
+      }
+    }
+    for (ClusterLink link : links.links()) {
+      if (link.state() == LinkState.FOLLOWING && !isClosed) {
+        running.computeIfAbsent(link.name(), name -> start(link)).imageChanged();
+      }
+    }
+  }
+
+  private RunningLink start(ClusterLink link) {
+    RunningLink started = new RunningLink(link.definition(), node);
+    started.start();
+    return started;
+  }
+
+  /** What this broker knows about all links. */
+  public CompletionStage<LinksReport> describe() {
+    ClusterImage image = node.images().current();
+    List<CompletableFuture<LinksReport.Entry>> entries = new ArrayList<>();
+    for (ClusterLink link : LinksImage.of(image).links()) {
+      LinksReport.Entry known = inMetadata(link, LinksImage.mirrorsOf(image, link.name()));
+      entries.add(
+          running.get(link.name()) instanceof RunningLink one
+              ? one.complete(known).toCompletableFuture()
+              : CompletableFuture.completedFuture(known));
+    }
+    return CompletableFuture.allOf(entries.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> new LinksReport(entries.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private static LinksReport.Entry inMetadata(ClusterLink link, List<Mirrored> mirrors) {
+    long unknown = MirrorPartitionCore.UNKNOWN;
+    return new LinksReport.Entry(
+        link.definition(),
+        link.state(),
+        mirrors.stream()
+            .map(one -> new LinksReport.Topic(one.topic().name(), one.topic().partitions().size()))
+            .toList(),
+        mirrors.stream()
+            .flatMap(one ->
+                one.mirror().stopped().stream()
+                    .map(stop ->
+                        new Progress(
+                            one.topic().name(),
+                            stop.partition(),
+                            unknown,
+                            unknown,
+                            unknown,
+                            0,
+                            /* isStopped= */ true,
+                            stop.describe())))
+            .toList(),
+        null);
+  }
+
+  /**
+   * Compares a link with its source.
+   *
+   * @return fails with a {@link WireException}: NOT_CONTROLLER if another broker does that
+   */
+  public CompletionStage<LinkComparison> compare(String name) {
+    if (LinksImage.of(node.images().current()).require(name).state() != LinkState.FOLLOWING) {
+      throw WireException.invalidRequest("The link %s is paused or promoted.".formatted(name));
+    }
+    return Optional.ofNullable(running.get(name))
+        .orElseThrow(RunningLinks::notResponsible)
+        .compare()
+        .exceptionally(failure -> {
+          throw CompletionCause.of(failure) instanceof WireException known
+                  && known.error() == ErrorCode.NOT_CONTROLLER
+              ? known
+              : new WireException(ErrorCode.NETWORK_EXCEPTION, SourceCluster.reason(failure));
+        });
+  }
+
+  static WireException notResponsible() {
+    return new WireException(
+        ErrorCode.NOT_CONTROLLER, "No broker has begun to copy the link's topics.");
+  }
+
+  /** Stops all links, and closes their connections. */
+  public CompletionStage<Void> close() {
+    isClosed = true;
+    if (!isUsed) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return CompletableFuture.supplyAsync(
+            () ->
+                running.values().stream()
+                    .map(link -> link.close().toCompletableFuture())
+                    .toArray(CompletableFuture<?>[]::new),
+            thread)
+        .thenCompose(CompletableFuture::allOf);
+  }
+}

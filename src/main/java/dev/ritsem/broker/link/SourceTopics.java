@@ -1,0 +1,308 @@
+package dev.ritsem.broker.link;
+
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.limit.ClientPattern;
+import dev.ritsem.broker.log.config.TopicSetting;
+import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.metadata.controller.RequestLimits;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.link.LinkRequest.FollowSource;
+import dev.ritsem.broker.metadata.link.LinkRequest.SourceTopic;
+import dev.ritsem.broker.metadata.link.LinksImage;
+import dev.ritsem.broker.metadata.link.Mirror;
+import dev.ritsem.broker.metadata.topic.MirrorTopics;
+import dev.ritsem.broker.metadata.topic.MirrorTopics.Shape;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.wire.calls.LinkDefinition;
+import dev.ritsem.wire.protocol.WireIds;
+import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.ClusterQueries;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+
+/**
+ * Gives the topics of a link's source their mirrors, with the same partitions and configs. On the
+ * link's thread.
+ */
+final class SourceTopics {
+  private static final int TOPICS_PER_REQUEST_MAX = 100;
+
+  /**
+   * They decide which records exist, so the source's value is copied even if it is its brokers'
+   * default.
+   */
+  private static final Set<String> ALWAYS_COPIED =
+      Set.of(
+          "cleanup.policy",
+          "delete.retention.ms",
+          "max.message.bytes",
+          "message.timestamp.type",
+          "min.compaction.lag.ms",
+          "retention.bytes",
+          "retention.ms");
+
+  /** Their records depend on what only the source's brokers know or show. */
+  private static final List<TopicSetting<?>> UNSUPPORTED =
+      List.of(TopicSettings.DELAYED_DELIVERY, TopicSettings.RECORD_TTL_MS);
+
+  private final LinkDefinition link;
+  private final ClientPattern pattern;
+  private final RunningLinks.Parts node;
+  private final Executor thread;
+  private final SourceCluster source;
+
+  /** Of the selected topics, by their IDs. */
+  private final Map<Uuid, Map<String, String>> configs = new HashMap<>();
+
+  /**
+   * The selected topics.
+   *
+   * @param problems one for each topic that is not followed
+   * @param lacksCoordinator whether groups may be missing from the lists of the source's brokers
+   */
+  record Followed(
+      List<MetadataResponseTopic> topics, List<String> problems, boolean lacksCoordinator) {}
+
+  SourceTopics(
+      LinkDefinition link, RunningLinks.Parts node, Executor thread, SourceCluster source) {
+    this.link = link;
+    this.pattern = ClientPattern.compile(link.topics());
+    this.node = node;
+    this.thread = thread;
+    this.source = source;
+  }
+
+  /**
+   * Reads the source's topics, and changes the mirrors.
+   *
+   * @param readsAllConfigs otherwise only those of new topics
+   */
+  CompletionStage<Followed> follow(boolean readsAllConfigs) {
+    return source
+        .ask(cluster -> new ClusterQueries(cluster).topics())
+        .thenComposeAsync(
+            metadata -> {
+              Followed followed =
+                  new Followed(
+                      metadata.topics().stream().filter(this::isSelected).toList(),
+                      new ArrayList<>(),
+                      lacksCoordinator(metadata));
+              configs
+                  .keySet()
+                  .retainAll(
+                      readsAllConfigs
+                          ? Set.of()
+                          : followed.topics().stream()
+                              .map(MetadataResponseTopic::topicId)
+                              .collect(Collectors.toSet()));
+              List<MetadataResponseTopic> unknown =
+                  followed.topics().stream()
+                      .filter(topic -> !configs.containsKey(topic.topicId()))
+                      .toList();
+              return InTurn.each(
+                      ClusterClient.parts(unknown, TOPICS_PER_REQUEST_MAX),
+                      some -> readConfigs(some, followed.problems()),
+                      thread)
+                  .thenComposeAsync(
+                      read ->
+                          InTurn.each(
+                              inRequests(outdated(followed)),
+                              some -> change(some, followed.problems()),
+                              thread),
+                      thread)
+                  .thenApply(changed -> followed);
+            },
+            thread);
+  }
+
+  private static boolean lacksCoordinator(MetadataResponseData metadata) {
+    return metadata.topics().stream()
+        .filter(topic -> SystemTopics.CONSUMER_OFFSETS.equals(topic.name()))
+        .flatMap(topic -> topic.partitions().stream())
+        .anyMatch(partition -> metadata.brokers().find(partition.leaderId()) == null);
+  }
+
+  private boolean isSelected(MetadataResponseTopic topic) {
+    String name = Objects.requireNonNull(topic.name());
+    // A cluster can be its own source.
+    boolean isOwnMirror =
+        !link.prefix().isEmpty()
+            && name.startsWith(link.prefix())
+            && LinksImage.of(node.images().current())
+                    .mirrors()
+                    .get(WireIds.topicId(topic.topicId()))
+                != null;
+    return !topic.isInternal()
+        && !SystemTopics.isManagedByBrokers(name)
+        && !isOwnMirror
+        && pattern.matches(name);
+  }
+
+  private CompletionStage<Void> readConfigs(
+      List<MetadataResponseTopic> topics, List<String> problems) {
+    Map<String, Uuid> ids =
+        topics.stream()
+            .collect(Collectors.toMap(MetadataResponseTopic::name, MetadataResponseTopic::topicId));
+    DescribeConfigsRequestData request =
+        new DescribeConfigsRequestData()
+            .setResources(
+                topics.stream()
+                    .map(topic ->
+                        new DescribeConfigsResource()
+                            .setResourceType(ConfigResource.Type.TOPIC.id())
+                            .setResourceName(topic.name())
+                            .setConfigurationKeys(null))
+                    .toList());
+    return source
+        .ask(cluster ->
+            cluster.atAny(ApiKeys.DESCRIBE_CONFIGS, request, DescribeConfigsResponseData.class))
+        .thenAcceptAsync(
+            response -> {
+              for (DescribeConfigsResult result : response.results()) {
+                if (result.errorCode() != ErrorCode.NONE.code()) {
+                  problems.add(
+                      notFollowed(
+                          result.resourceName(),
+                          "The source responds to DescribeConfigs with %s."
+                              .formatted(Errors.forCode(result.errorCode()))));
+                } else if (ids.get(result.resourceName()) instanceof Uuid id) {
+                  configs.put(id, copied(result.configs()));
+                }
+              }
+            },
+            thread);
+  }
+
+  private static Map<String, String> copied(List<DescribeConfigsResourceResult> all) {
+    Map<String, String> copied = new TreeMap<>();
+    for (DescribeConfigsResourceResult config : all) {
+      boolean isOwn = config.configSource() == ConfigSource.TOPIC_CONFIG.id();
+      if (config.value() != null
+          && MirrorTopics.isCopied(config.name())
+          && (isOwn || ALWAYS_COPIED.contains(config.name()))) {
+        copied.put(config.name(), config.value());
+      }
+    }
+    return copied;
+  }
+
+  private List<SourceTopic> outdated(Followed followed) {
+    ClusterImage image = node.images().current();
+    List<SourceTopic> outdated = new ArrayList<>();
+    for (MetadataResponseTopic topic : followed.topics()) {
+      String name = Objects.requireNonNull(topic.name());
+      Map<String, String> own = configs.get(topic.topicId());
+      if (own == null) {
+        continue;
+      }
+      Optional<String> obstacle = obstacle(topic, own);
+      if (obstacle.isPresent()) {
+        followed.problems().add(notFollowed(name, obstacle.get()));
+        continue;
+      }
+      int leaderEpoch =
+          topic.partitions().stream()
+              .mapToInt(MetadataResponsePartition::leaderEpoch)
+              .reduce(0, Math::max);
+      SourceTopic wanted =
+          new SourceTopic(
+              name,
+              WireIds.topicId(topic.topicId()),
+              topic.partitions().getFirst().replicaNodes().size(),
+              new Shape(topic.partitions().size(), leaderEpoch, own));
+      if (mirrorOf(image, topic)
+          .filter(mirror -> wanted.shape().isThatOf(mirror.topic()))
+          .isEmpty()) {
+        outdated.add(wanted);
+      }
+    }
+    return outdated;
+  }
+
+  private static Optional<String> obstacle(MetadataResponseTopic topic, Map<String, String> own) {
+    if (topic.errorCode() != ErrorCode.NONE.code() || topic.partitions().isEmpty()) {
+      return Optional.of(
+          "The source responds with %s.".formatted(Errors.forCode(topic.errorCode())));
+    }
+    if (topic.topicId().equals(Uuid.ZERO_UUID)) {
+      return Optional.of("It has no topic ID. A link needs Apache Kafka 3.1 or later.");
+    }
+    return UNSUPPORTED.stream()
+        .filter(setting -> !TopicSettings.own(setting, own).equals(setting.defaultValue()))
+        .findFirst()
+        .map(setting -> "Links do not support %s.".formatted(setting.name()));
+  }
+
+  /** The link's mirror of this very topic. */
+  Optional<LinksImage.Mirrored> mirrorOf(ClusterImage image, MetadataResponseTopic topic) {
+    TopicImage local = TopicsImage.of(image).find(link.prefix() + topic.name());
+    Mirror mirror = local == null ? null : LinksImage.of(image).mirrors().get(local.id());
+    return local != null
+            && mirror != null
+            && MirrorTopics.linkOf(local).equals(link.name())
+            && mirror.sourceId().equals(WireIds.topicId(topic.topicId()))
+        ? Optional.of(new LinksImage.Mirrored(local, mirror))
+        : Optional.empty();
+  }
+
+  /** Within the controller's limits for one request. */
+  private static List<List<SourceTopic>> inRequests(List<SourceTopic> topics) {
+    List<List<SourceTopic>> requests = new ArrayList<>();
+    long partitions = 0;
+    for (SourceTopic topic : topics) {
+      partitions += topic.shape().partitions();
+      if (requests.isEmpty()
+          || requests.getLast().size() == TOPICS_PER_REQUEST_MAX
+          || partitions > RequestLimits.PARTITIONS_MAX) {
+        requests.add(new ArrayList<>());
+        partitions = topic.shape().partitions();
+      }
+      requests.getLast().add(topic);
+    }
+    return requests;
+  }
+
+  private CompletionStage<Void> change(List<SourceTopic> topics, List<String> problems) {
+    return node.controller()
+        .ask(new FollowSource(link.name(), topics))
+        .handleAsync(
+            (refused, failure) -> {
+              if (failure == null) {
+                refused.forEach(topic -> problems.add(notFollowed(topic.name(), topic.reason())));
+              } else {
+                topics.forEach(topic ->
+                    problems.add(notFollowed(topic.name(), SourceCluster.reason(failure))));
+              }
+              return null;
+            },
+            thread);
+  }
+
+  private static String notFollowed(String topic, String why) {
+    return "Cannot follow topic %s: %s".formatted(topic, why);
+  }
+}

@@ -1,0 +1,223 @@
+package dev.ritsem.broker.metadata.link;
+
+import dev.ritsem.base.WireException;
+import dev.ritsem.base.time.ClockAndRandomness;
+import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.controller.ControllerResult;
+import dev.ritsem.broker.metadata.controller.Decisions;
+import dev.ritsem.broker.metadata.controller.PolicyVerdicts;
+import dev.ritsem.broker.metadata.controller.RequestLimits;
+import dev.ritsem.broker.metadata.controller.SubjectControl;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.link.LinkEvent.LinkChanged;
+import dev.ritsem.broker.metadata.link.LinkEvent.LinkDeleted;
+import dev.ritsem.broker.metadata.link.LinkEvent.MirrorCreated;
+import dev.ritsem.broker.metadata.link.LinkEvent.MirrorStopped;
+import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
+import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
+import dev.ritsem.broker.metadata.link.LinkRequest.DeleteLink;
+import dev.ritsem.broker.metadata.link.LinkRequest.FollowSource;
+import dev.ritsem.broker.metadata.link.LinkRequest.NoteCaughtUp;
+import dev.ritsem.broker.metadata.link.LinkRequest.RefusedTopic;
+import dev.ritsem.broker.metadata.link.LinkRequest.SourceTopic;
+import dev.ritsem.broker.metadata.link.LinkRequest.StopMirror;
+import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
+import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
+import dev.ritsem.broker.metadata.topic.MirrorTopics;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.wire.calls.LinkDefinition;
+import dev.ritsem.wire.calls.LinkState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The controller's decisions about links and their mirrors. */
+public final class LinkControl implements SubjectControl {
+  /** Each has connections and a thread on every broker. */
+  static final int LINKS_MAX = 32;
+
+  private final MirrorTopics topics;
+  private final ClockAndRandomness sources;
+
+  public LinkControl(MirrorTopics topics, ClockAndRandomness sources) {
+    this.topics = topics;
+    this.sources = sources;
+  }
+
+  @Override
+  public void register(Decisions decisions) {
+    decisions.on(
+        CreateLink.class, (image, request) -> counted(create(image, request.definition())));
+    decisions.on(ChangeLinkState.class, LinkControl::changeState);
+    decisions.on(DeleteLink.class, (image, request) -> counted(delete(image, request.name())));
+    decisions.on(FollowSource.class, this::follow);
+    decisions.on(NoteCaughtUp.class, (image, request) -> counted(caughtUp(image, request)));
+    decisions.on(StopMirror.class, (image, request) -> counted(stop(image, request)));
+  }
+
+  private static ControllerResult<Integer> counted(List<MetadataEvent> events) {
+    return new ControllerResult<>(events, events.size());
+  }
+
+  private List<MetadataEvent> create(ClusterImage image, LinkDefinition definition) {
+    definition.validate();
+    ClusterLink link = new ClusterLink(definition, LinkState.FOLLOWING);
+    ClusterLink existing = LinksImage.of(image).links().get(link.name());
+    if (link.equals(existing)) {
+      return List.of();
+    }
+    if (existing != null) {
+      throw WireException.invalidRequest("The link %s already exists.".formatted(link.name()));
+    }
+    if (LinksImage.of(image).links().size() == LINKS_MAX) {
+      throw WireException.invalidRequest(
+          "A cluster can have at most %s links. Delete one first.".formatted(LINKS_MAX));
+    }
+    return Stream.<MetadataEvent>concat(
+            ProducerIdsImage.of(image).moveToRandomRange(sources.random()).stream(),
+            Stream.of(new LinkChanged(link)))
+        .toList();
+  }
+
+  private static ControllerResult<Integer> changeState(
+      ClusterImage image, ChangeLinkState request) {
+    if (request.state() == LinkState.PROMOTED) {
+      return promote(image, request.name());
+    }
+    ClusterLink link = LinksImage.of(image).require(request.name());
+    if (link.state() == LinkState.PROMOTED) {
+      throw WireException.invalidRequest(
+          "The link %s is promoted, which is final.".formatted(link.name()));
+    }
+    return counted(inState(link, request.state()));
+  }
+
+  private static List<MetadataEvent> inState(ClusterLink link, LinkState state) {
+    return link.state() == state
+        ? List.of()
+        : List.of(new LinkChanged(new ClusterLink(link.definition(), state)));
+  }
+
+  /** A mirror that is undeleted later can outlast its link, and is promoted by that link's name. */
+  private static ControllerResult<Integer> promote(ClusterImage image, String name) {
+    List<Mirrored> mirrors = LinksImage.mirrorsOf(image, name);
+    List<MetadataEvent> events = new ArrayList<>();
+    if (mirrors.isEmpty() || LinksImage.of(image).links().get(name) != null) {
+      events.addAll(inState(LinksImage.of(image).require(name), LinkState.PROMOTED));
+    }
+    mirrors.forEach(one -> events.addAll(MirrorTopics.promote(one.topic())));
+    return new ControllerResult<>(events, mirrors.size());
+  }
+
+  private static List<MetadataEvent> delete(ClusterImage image, String name) {
+    var _ = LinksImage.of(image).require(name);
+    List<Mirrored> mirrors = LinksImage.mirrorsOf(image, name);
+    if (!mirrors.isEmpty()) {
+      throw WireException.invalidRequest(
+          "The link %s still has mirror topics, such as %s. Promote it to keep them, or pause it and delete them."
+              .formatted(name, mirrors.getFirst().topic().name()));
+    }
+    return List.of(new LinkDeleted(name));
+  }
+
+  private ControllerResult<List<RefusedTopic>> follow(
+      ClusterImage before, FollowSource request, PolicyVerdicts policies) {
+    ClusterLink link = LinksImage.of(before).require(request.link());
+    if (link.state() != LinkState.FOLLOWING) {
+      throw WireException.invalidRequest(
+          "The link %s is paused or promoted.".formatted(link.name()));
+    }
+    ClusterImage image = before;
+    List<MetadataEvent> events = new ArrayList<>();
+    List<RefusedTopic> refused = new ArrayList<>();
+    for (SourceTopic source : request.topics()) {
+      try {
+        List<MetadataEvent> changes = follow(image, link.definition(), source, policies);
+        events.addAll(changes);
+        image = image.applyAll(changes);
+      } catch (WireException e) {
+        refused.add(new RefusedTopic(source.name(), Objects.toString(e.getMessage(), "")));
+      }
+    }
+    return new ControllerResult<>(events, refused);
+  }
+
+  private List<MetadataEvent> follow(
+      ClusterImage image, LinkDefinition link, SourceTopic source, PolicyVerdicts policies) {
+    if (source.shape().leaderEpoch() > MirrorTopics.SOURCE_EPOCH_MAX
+        || source.shape().partitions() > RequestLimits.PARTITIONS_MAX) {
+      throw WireException.invalidRequest("It has too many partitions, or too high a leader epoch.");
+    }
+    TopicImage topic = TopicsImage.of(image).find(link.prefix() + source.name());
+    if (topic == null) {
+      return createMirror(image, link, source, policies);
+    }
+    Mirror mirror = LinksImage.of(image).mirrors().get(topic.id());
+    if (mirror == null || !MirrorTopics.linkOf(topic).equals(link.name())) {
+      throw WireException.invalidRequest(
+          "This cluster has another topic named %s. Delete it to mirror the source's."
+              .formatted(topic.name()));
+    }
+    if (!mirror.sourceId().equals(source.id())) {
+      throw WireException.invalidRequest(
+          "The source has deleted it and created it again. Delete the mirror %s to copy the new topic."
+              .formatted(topic.name()));
+    }
+    return topics.follow(image, topic, source.shape(), policies);
+  }
+
+  private List<MetadataEvent> createMirror(
+      ClusterImage image, LinkDefinition link, SourceTopic source, PolicyVerdicts policies) {
+    int replicationFactor =
+        link.replicationFactor() > 0
+            ? link.replicationFactor()
+            : Math.min(source.replicationFactor(), BrokersImage.of(image).byId().size());
+    // A broker that was down may still have the files of an earlier topic with this ID.
+    boolean keepsId =
+        link.prefix().isEmpty()
+            && LinksImage.of(image).mirrors().get(source.id()) == null
+            && DeletedTopicsImage.findUnpurged(image, source.id()) == null;
+    TopicCreated created =
+        topics.create(
+            image,
+            link.name(),
+            link.prefix() + source.name(),
+            keepsId ? source.id() : null,
+            replicationFactor,
+            source.shape(),
+            policies);
+    return List.of(
+        created,
+        new MirrorCreated(
+            new Mirror(
+                created.topic().id(),
+                source.name(),
+                source.id(),
+                sources.clock().nowMs(),
+                List.of())));
+  }
+
+  private static List<MetadataEvent> caughtUp(ClusterImage image, NoteCaughtUp request) {
+    return request.mirrors().stream()
+        .filter(one -> LinksImage.of(image).mirrors().get(one.topicId()) != null)
+        .map(MetadataEvent.class::cast)
+        .toList();
+  }
+
+  private static List<MetadataEvent> stop(ClusterImage image, StopMirror request) {
+    Mirror mirror = LinksImage.of(image).mirrors().get(request.mirror());
+    if (mirror == null) {
+      return List.of();
+    }
+    Set<Integer> known = mirror.stoppedPartitions();
+    List<MirrorStop> stops =
+        request.stops().stream().filter(stop -> !known.contains(stop.partition())).toList();
+    return stops.isEmpty() ? List.of() : List.of(new MirrorStopped(mirror.topicId(), stops));
+  }
+}

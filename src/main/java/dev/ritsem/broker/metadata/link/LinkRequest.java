@@ -1,0 +1,42 @@
+package dev.ritsem.broker.metadata.link;
+
+import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.topic.MirrorTopics;
+import dev.ritsem.wire.calls.LinkDefinition;
+import dev.ritsem.wire.calls.LinkState;
+import java.util.List;
+
+/**
+ * A request to the controller about links. Unless it says otherwise, the response is the number of
+ * changes.
+ */
+public sealed interface LinkRequest<R> extends ControllerRequest<R> {
+  /** Creates a link; nothing happens if an equal one exists. */
+  record CreateLink(LinkDefinition definition) implements LinkRequest<Integer> {}
+
+  /**
+   * Pauses, resumes or promotes a link. A promotion is final, and responds with its number of
+   * topics.
+   */
+  record ChangeLinkState(String name, LinkState state) implements LinkRequest<Integer> {}
+
+  /** Deletes a link that has no mirrors. */
+  record DeleteLink(String name) implements LinkRequest<Integer> {}
+
+  /** Creates or changes the mirrors of topics. The response has those that were refused. */
+  record FollowSource(String link, List<SourceTopic> topics)
+      implements LinkRequest<List<RefusedTopic>> {}
+
+  /** An entry of {@link FollowSource}. */
+  record SourceTopic(String name, TopicId id, int replicationFactor, MirrorTopics.Shape shape) {}
+
+  /** An entry of the response to {@link FollowSource}. */
+  record RefusedTopic(String name, String reason) {}
+
+  /** See {@link Mirror#caughtUpAtMs}. */
+  record NoteCaughtUp(List<LinkEvent.MirrorCaughtUp> mirrors) implements LinkRequest<Integer> {}
+
+  /** From the leader of these partitions. */
+  record StopMirror(TopicId mirror, List<MirrorStop> stops) implements LinkRequest<Integer> {}
+}

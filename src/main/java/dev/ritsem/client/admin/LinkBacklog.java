@@ -1,0 +1,35 @@
+package dev.ritsem.client.admin;
+
+import java.util.List;
+
+/**
+ * What a link still has to copy, by a fresh reading of its source.
+ *
+ * @param partitions how many were compared
+ * @param behindPartitions how many are not known to equal their sources. If none, the group offsets
+ *     were copied too
+ * @param lagRecords the sum of the offsets that the mirrors lack
+ * @param unsettled the number of the source's partitions and groups with an open transaction, or
+ *     with records that are not replicated yet
+ * @param groups the number of those with offsets for the mirrors
+ * @param isUnchanged whether the source has the same end offsets and group offsets as at the
+ *     previous reading
+ * @param problems what is not copied
+ */
+public record LinkBacklog(
+    int partitions,
+    int behindPartitions,
+    long lagRecords,
+    int unsettled,
+    int groups,
+    boolean isUnchanged,
+    List<String> problems) {
+  public LinkBacklog {
+    problems = List.copyOf(problems);
+  }
+
+  /** Whether a promotion loses nothing, provided that the source takes no more writes. */
+  public boolean isEmpty() {
+    return behindPartitions == 0 && unsettled == 0 && isUnchanged && problems.isEmpty();
+  }
+}

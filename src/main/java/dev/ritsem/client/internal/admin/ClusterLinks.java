@@ -1,0 +1,229 @@
+package dev.ritsem.client.internal.admin;
+
+import akka.Done;
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.client.admin.LinkBacklog;
+import dev.ritsem.client.admin.LinkDescription;
+import dev.ritsem.client.admin.LinkDescription.MirrorPartition;
+import dev.ritsem.client.admin.NewLink;
+import dev.ritsem.wire.calls.LinkComparison;
+import dev.ritsem.wire.calls.LinkDefinition;
+import dev.ritsem.wire.calls.LinkState;
+import dev.ritsem.wire.calls.LinksReport;
+import dev.ritsem.wire.calls.LinksReport.Progress;
+import dev.ritsem.wire.calls.RitsemCall;
+import dev.ritsem.wire.calls.RitsemCalls;
+import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.Responses;
+import dev.ritsem.wire.routing.Retries;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/** The administration of links. */
+public final class ClusterLinks {
+  private final ClusterClient cluster;
+  private final Retries retries;
+
+  public ClusterLinks(AdminConnection connection) {
+    this.cluster = connection.cluster();
+    this.retries = connection.retries();
+  }
+
+  public CompletionStage<Done> create(NewLink link) {
+    return change(
+        "Creating link " + link.name(),
+        RitsemCalls.CREATE_LINK,
+        new LinkDefinition(
+            link.name(),
+            link.bootstrapServers(),
+            link.profile(),
+            link.topics(),
+            link.groups(),
+            link.prefix(),
+            link.replicationFactor()));
+  }
+
+  public CompletionStage<Done> setState(String name, LinkState state) {
+    return change(
+        "Changing link " + name, RitsemCalls.CHANGE_LINK, new RitsemCalls.LinkChange(name, state));
+  }
+
+  public CompletionStage<Done> delete(String name) {
+    return change("Deleting link " + name, RitsemCalls.DELETE_LINK, new RitsemCalls.LinkName(name));
+  }
+
+  private <Q> CompletionStage<Done> change(
+      String what, RitsemCall<Q, RitsemCalls.Empty> call, Q request) {
+    return retries
+        .run(what, () -> call(cluster.any(), call, request))
+        .thenApply(done -> Done.getInstance());
+  }
+
+  private <Q, R> CompletionStage<R> call(BrokerId broker, RitsemCall<Q, R> call, Q request) {
+    return cluster
+        .at(broker, ApiKeys.ENVELOPE, call.request(request), EnvelopeResponseData.class)
+        .thenApply(call::result);
+  }
+
+  /** Not retried: an unreachable source is a result that the caller must see. */
+  public CompletionStage<LinkBacklog> compare(String name) {
+    return retries
+        .run(
+            "Finding the broker of link " + name,
+            () ->
+                atEach(RitsemCalls.COMPARE_LINK, new RitsemCalls.LinkName(name))
+                    .thenApply(ClusterLinks::ofResponsible))
+        .thenApply(found -> found.all().values().iterator().next())
+        .thenApply(one ->
+            new LinkBacklog(
+                one.partitions(),
+                one.behindPartitions(),
+                one.lagRecords(),
+                one.unsettled(),
+                one.groups(),
+                one.isUnchanged(),
+                one.problems()));
+  }
+
+  private static Responses<Integer, LinkComparison> ofResponsible(
+      Responses<Integer, LinkComparison> all) {
+    if (!all.values().isEmpty()) {
+      return new Responses<>(all.values(), Map.of());
+    }
+    Responses<Integer, LinkComparison> others = all.without(NotControllerException.class);
+    if (others.failures().isEmpty()) {
+      throw new NotControllerException("No broker has begun to copy the link's topics");
+    }
+    return others;
+  }
+
+  private <Q, R> CompletionStage<Responses<Integer, R>> atEach(RitsemCall<Q, R> call, Q request) {
+    return cluster
+        .atEach(broker -> call(broker, call, request))
+        .thenCompose(responses ->
+            Responses.merged(
+                responses.entrySet().stream()
+                    .map(one ->
+                        one.getValue()
+                            .thenApply(value ->
+                                new Responses<>(
+                                    Map.of(one.getKey(), value), Map.<Integer, Throwable>of()))
+                            .exceptionally(failure ->
+                                Responses.failed(
+                                    List.of(one.getKey()), CompletionCause.of(failure))))
+                    .toList()));
+  }
+
+  /** What a broker that does not respond would have reported is shown as a problem. */
+  public CompletionStage<List<LinkDescription>> describe() {
+    return retries.run(
+        "Describing links",
+        () ->
+            atEach(RitsemCalls.DESCRIBE_LINKS, new RitsemCalls.Empty())
+                .thenApply(found ->
+                    merge((found.values().isEmpty() ? found.all() : found.values()).values())));
+  }
+
+  /** Joins the reports of brokers. */
+  public static List<LinkDescription> merge(Collection<LinksReport> reports) {
+    return reports.stream()
+        .flatMap(report -> report.links().stream())
+        .collect(
+            Collectors.groupingBy(
+                entry -> entry.definition().name(), TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(ClusterLinks::describe)
+        .toList();
+  }
+
+  private static LinkDescription describe(List<LinksReport.Entry> entries) {
+    // Brokers can disagree for a moment.
+    LinksReport.Entry any =
+        entries.stream()
+            .max(
+                Comparator.comparing(LinksReport.Entry::state)
+                    .thenComparing(entry -> entry.topics().size()))
+            .orElseThrow();
+    boolean follows = any.state() == LinkState.FOLLOWING;
+    Map<TopicPartition, Progress> reported = new HashMap<>();
+    entries.stream()
+        .flatMap(entry -> entry.partitions().stream())
+        .forEach(one ->
+            reported.merge(
+                new TopicPartition(one.topic(), one.partition()),
+                one,
+                (first, other) -> first.isStopped() ? first : other));
+    List<MirrorPartition> partitions =
+        any.topics().stream()
+            .sorted(Comparator.comparing(LinksReport.Topic::name))
+            .flatMap(topic ->
+                IntStream.range(0, topic.partitions())
+                    .mapToObj(number -> new TopicPartition(topic.name(), number)))
+            .map(name -> partition(name, reported.get(name), follows))
+            .toList();
+    Optional<LinksReport.Sync> sync =
+        entries.stream().flatMap(entry -> Stream.ofNullable(entry.sync())).findFirst();
+    LinkDefinition link = any.definition();
+    return new LinkDescription(
+        new NewLink(
+            link.name(),
+            link.bootstrapServers(),
+            link.profile(),
+            link.topics(),
+            link.groups(),
+            link.prefix(),
+            link.replicationFactor()),
+        LinkDescription.State.valueOf(any.state().name()),
+        partitions,
+        sync.flatMap(one -> duration(one.offsetsAgeMs())),
+        sync.map(LinksReport.Sync::problems)
+            .orElse(
+                follows
+                    ? List.of("No broker reports that it copies the topics and group offsets.")
+                    : List.of()));
+  }
+
+  private static MirrorPartition partition(
+      TopicPartition name, @Nullable Progress progress, boolean follows) {
+    if (progress == null) {
+      return new MirrorPartition(
+          name,
+          OptionalLong.empty(),
+          Optional.empty(),
+          0,
+          /* isStopped= */ false,
+          follows
+              ? Optional.of("no leader of the mirror reports that it copies")
+              : Optional.empty());
+    }
+    return new MirrorPartition(
+        name,
+        progress.lagRecords() < 0 ? OptionalLong.empty() : OptionalLong.of(progress.lagRecords()),
+        duration(progress.lagMs()),
+        progress.missedRecords(),
+        progress.isStopped(),
+        Optional.of(progress.problem()).filter(text -> !text.isEmpty()));
+  }
+
+  private static Optional<Duration> duration(long ms) {
+    return ms < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ms));
+  }
+}

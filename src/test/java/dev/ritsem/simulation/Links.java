@@ -1,0 +1,317 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.link.LinkSettings;
+import dev.ritsem.broker.link.LinkSources.Connections;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.link.ClusterLink;
+import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
+import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
+import dev.ritsem.broker.metadata.link.LinksImage;
+import dev.ritsem.broker.metadata.link.Mirror;
+import dev.ritsem.broker.metadata.link.MirrorStop;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.server.Connection;
+import dev.ritsem.node.internal.feature.Feature;
+import dev.ritsem.node.internal.feature.LinkFeature;
+import dev.ritsem.simulation.Operator.Operation;
+import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.Invariant;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.testing.Seeds;
+import dev.ritsem.wire.calls.LinkDefinition;
+import dev.ritsem.wire.calls.LinkState;
+import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.ClusterClient;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.NetworkException;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Links the cluster to itself, so that every fault hits both ends. The link is cut and paused at
+ * times, and in some runs promoted. No fault damages the disks, because the {@link FaultBudget}
+ * knows no mirrors.
+ */
+final class Links extends ClusterMutation {
+  /** The source's leader epochs stay far below, and a mirror's own are above. */
+  static final int MIRROR_EPOCH_MIN = 10_000;
+
+  private static final String PREFIX = "copy-";
+  private static final LinkDefinition LINK =
+      new LinkDefinition("self", "localhost:9092", "", ClusterScenario.TOPIC, ".*", PREFIX, 3);
+  private static final BrokerId ANY = new BrokerId(Integer.MAX_VALUE);
+  private static final int STEP_MS = 150;
+  private static final int ONE_IN_UNCLEAN = 5;
+  private static final int OUTAGE_MS_MAX = 6_000;
+
+  /** What the links must have met. */
+  enum Mechanism {
+    COPIED_OFFSETS,
+    DIVERGED
+  }
+
+  private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
+  private final Map<TopicIdPartition, ObservedMirror> mirrors = new LinkedHashMap<>();
+  private final Map<TopicIdPartition, CommittedLog> sources = new HashMap<>();
+
+  /**
+   * The end of the source's log when a group's client sent an offset, by the mirror's group and the
+   * offset.
+   */
+  private final Map<String, NavigableMap<Long, Long>> endsAtCommit = new HashMap<>();
+
+  private @Nullable Cluster running;
+  private long createAtMs;
+  private long promoteAtMs = Long.MAX_VALUE;
+  private long endMs;
+  private long cutUntilMs;
+  private long pausedUntilMs;
+
+  Set<Mechanism> reached() {
+    return reached;
+  }
+
+  @Override
+  ClusterScenario scenario(ClusterScenario any) {
+    ClusterScenario drawn =
+        any.segmentBytes() % ONE_IN_UNCLEAN == 0
+            ? Focus.UNCLEAN_ELECTION.narrow(any, Seeds.random(any.segmentBytes()))
+            : any;
+    Set<Fault> faults = new TreeSet<>(drawn.faults());
+    faults.removeIf(
+        fault -> fault.isDamage() || fault == Fault.DAMAGED_OBJECT || fault == Fault.FULL_DISK);
+    Set<Operation> operations = new TreeSet<>(drawn.operations());
+    operations.removeAll(
+        Set.of(
+            Operation.REPLACE_BROKER,
+            Operation.ACCEPT_LOST_MARKER,
+            Operation.DELETE_AFTER_FAILOVER));
+    ClusterScenario scenario =
+        drawn.with(faults, operations).withSettings(Map.of(LinkSettings.SYNC_INTERVAL_MS, "300"));
+    return drawn.segmentBytes() % 2 == 0 && !operations.contains(Operation.ACCEPT_LOSS)
+        ? scenario.withCoordinators()
+        : scenario;
+  }
+
+  @Override
+  List<Feature> moreFeatures(Cluster cluster) {
+    return List.of(
+        new LinkFeature(node ->
+            link ->
+                new Connections(
+                    new ClusterClient(sourceBrokers(cluster, node.cluster().brokers()), ANY),
+                    () -> {})));
+  }
+
+  private BrokerClient sourceBrokers(Cluster cluster, BrokerClient brokers) {
+    return (broker, api, request, version) ->
+        cluster.scheduler().nowMs() < cutUntilMs
+            ? CompletableFuture.failedFuture(new NetworkException("the link is cut"))
+            : brokers.send(
+                broker.equals(ANY)
+                    ? cluster.brokers().get(cluster.random().nextInt(cluster.brokers().size()))
+                    : broker,
+                api,
+                request,
+                version);
+  }
+
+  @Override
+  boolean checksItself(TopicImage topic) {
+    return topic.name().startsWith(PREFIX);
+  }
+
+  /** What only the other invariants are told. */
+  Invariant listener() {
+    return new Invariant() {
+      @Override
+      public void committed(CommittedLog log, StoredBatch batch) {
+        sources.putIfAbsent(log.partition(), log);
+      }
+
+      @Override
+      public void lossAccepted(CommittedLog log) {
+        mirrors.values().forEach(ObservedMirror::sourceLostRecords);
+      }
+
+      @Override
+      public void offsetSent(String group, long offset) {
+        List<ObservedPartition> partitions =
+            Objects.requireNonNull(running).observer().clientPartitions();
+        if (partitions.size() == 1) {
+          endsAtCommit
+              .computeIfAbsent(PREFIX + group, first -> new TreeMap<>())
+              .put(offset, partitions.getFirst().log().endOffset());
+        }
+      }
+    };
+  }
+
+  @Override
+  void assembled(Cluster cluster) {
+    running = cluster;
+  }
+
+  @Override
+  void formed(Cluster cluster) {
+    long nowMs = cluster.scheduler().nowMs();
+    Random random = cluster.random();
+    boolean diverges = cluster.scenario().operations().contains(Operation.ACCEPT_LOSS);
+    createAtMs = nowMs + (diverges || random.nextBoolean() ? 0 : random.nextInt(OUTAGE_MS_MAX));
+    endMs = nowMs + faultsMs();
+    if (!diverges && random.nextInt(3) == 0) {
+      promoteAtMs = createAtMs + 1_000 + random.nextInt(OUTAGE_MS_MAX);
+    }
+    step(cluster);
+  }
+
+  /** Requests get lost or are decided late, so each step follows from the committed metadata. */
+  private void step(Cluster cluster) {
+    long nowMs = cluster.scheduler().nowMs();
+    ClusterLink link = LinksImage.of(cluster.observer().image()).links().get(LINK.name());
+    if (link == null && nowMs >= createAtMs) {
+      Operator.ask(cluster, new CreateLink(LINK));
+    } else if (link != null) {
+      interrupt(cluster, nowMs);
+      LinkState wanted =
+          nowMs >= promoteAtMs
+              ? LinkState.PROMOTED
+              : nowMs < pausedUntilMs ? LinkState.PAUSED : LinkState.FOLLOWING;
+      if (link.state() != wanted) {
+        cluster.trace().fault("the link is to be " + wanted);
+        Operator.ask(cluster, new ChangeLinkState(LINK.name(), wanted));
+      }
+    }
+    check(cluster);
+    cluster.scheduler().afterMs(STEP_MS, () -> step(cluster));
+  }
+
+  private void interrupt(Cluster cluster, long nowMs) {
+    Random random = cluster.random();
+    if (nowMs < endMs && nowMs > Math.max(cutUntilMs, pausedUntilMs) && random.nextInt(40) == 0) {
+      long untilMs = nowMs + random.nextInt(OUTAGE_MS_MAX);
+      cluster.trace().fault("the link is interrupted for %d ms".formatted(untilMs - nowMs));
+      if (random.nextBoolean()) {
+        cutUntilMs = untilMs;
+      } else {
+        pausedUntilMs = untilMs;
+      }
+    }
+  }
+
+  private void check(Cluster cluster) {
+    ClusterImage image = cluster.observer().image();
+    cluster
+        .observer()
+        .clientPartitions()
+        .forEach(partition -> sources.putIfAbsent(partition.id(), partition.log()));
+    for (Mirror mirror : LinksImage.of(image).mirrors()) {
+      TopicImage topic = Objects.requireNonNull(TopicsImage.of(image).find(mirror.topicId()));
+      for (int number = 0; number < topic.partitions().size(); number++) {
+        if (sources.get(new TopicIdPartition(mirror.sourceId(), mirror.sourceTopic(), number))
+            instanceof CommittedLog source) {
+          mirrors.computeIfAbsent(
+              new TopicIdPartition(topic.id(), topic.name(), number),
+              id -> new ObservedMirror(cluster, id, source));
+        }
+      }
+    }
+    for (ObservedMirror mirror : mirrors.values()) {
+      mirror.rememberSource();
+      mirror.check();
+      mirror.acceptLossByPowerFailure();
+      mirror
+          .stop()
+          .filter(stop -> stop.reason() == MirrorStop.Reason.DIVERGED)
+          .ifPresent(stop -> reached.add(Mechanism.DIVERGED));
+    }
+  }
+
+  @Override
+  CompletionStage<ApiMessage> sent(
+      BrokerProcess from, BrokerId to, ApiMessage request, CompletionStage<ApiMessage> response) {
+    if (request instanceof OffsetCommitRequestData commit && commit.groupId().startsWith(PREFIX)) {
+      from.checkAfterAction(() -> checkOffsetsFollowRecords(commit));
+    }
+    return response;
+  }
+
+  @Override
+  Consumer<ApiMessage> handling(
+      BrokerProcess process,
+      Connection connection,
+      ApiMessage request,
+      Consumer<ApiMessage> respond) {
+    return response -> {
+      mirrors.values().forEach(mirror -> mirror.look(process));
+      respond.accept(response);
+    };
+  }
+
+  /**
+   * Whatever the source had committed when a client sent its offset may be that client's output.
+   */
+  private void checkOffsetsFollowRecords(OffsetCommitRequestData commit) {
+    commit
+        .topics()
+        .forEach(topic ->
+            topic
+                .partitions()
+                .forEach(partition ->
+                    mirrors.forEach((id, mirror) -> {
+                      if (id.partition() == partition.partitionIndex()) {
+                        long offset = partition.committedOffset();
+                        long required =
+                            Math.max(
+                                offset,
+                                endsAtCommit
+                                    .getOrDefault(commit.groupId(), new TreeMap<>())
+                                    .getOrDefault(offset, 0L));
+                        if (mirror.committedEnd() < required) {
+                          throw new AssertionError(
+                              "OffsetsFollowRecords: %s gets offset %d, but %s is committed up to %d of %d"
+                                  .formatted(
+                                      commit.groupId(),
+                                      offset,
+                                      id,
+                                      mirror.committedEnd(),
+                                      required));
+                        }
+                        reached.add(Mechanism.COPIED_OFFSETS);
+                      }
+                    })));
+  }
+
+  @Override
+  @Nullable String obstacle(Cluster cluster) {
+    ClusterLink link = LinksImage.of(cluster.observer().image()).links().get(LINK.name());
+    LinkState last = promoteAtMs == Long.MAX_VALUE ? LinkState.FOLLOWING : LinkState.PROMOTED;
+    if (link == null
+        || link.state() != last
+        || (last == LinkState.FOLLOWING && mirrors.isEmpty())) {
+      return "the link is %s, with %d mirrors".formatted(link, mirrors.size());
+    }
+    return mirrors.values().stream()
+        .flatMap(mirror -> Stream.ofNullable(mirror.obstacle()))
+        .findFirst()
+        .orElse(null);
+  }
+}

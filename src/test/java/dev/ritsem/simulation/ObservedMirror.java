@@ -1,0 +1,298 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.read.LogView;
+import dev.ritsem.broker.metadata.link.LinksImage;
+import dev.ritsem.broker.metadata.link.MirrorStop;
+import dev.ritsem.broker.metadata.link.MirrorStop.Reason;
+import dev.ritsem.broker.metadata.topic.ElectionType;
+import dev.ritsem.broker.metadata.topic.MirrorTopics;
+import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicRequest.ElectLeaders;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.replication.Partition;
+import dev.ritsem.broker.replication.PartitionView;
+import dev.ritsem.broker.replication.Role;
+import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.KeyValueState;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checker of one mirror partition. It compares the disks with the committed log of the source,
+ * and believes nothing that the link reports about itself.
+ */
+final class ObservedMirror {
+  private final Cluster cluster;
+  private final TopicIdPartition id;
+  private final CommittedLog source;
+
+  /** The source's batches that an unclean election has taken away. */
+  private final List<StoredBatch> lostAtSource = new ArrayList<>();
+
+  private List<StoredBatch> seenAtSource = List.of();
+  private final Map<String, Integer> checkedFiles = new HashMap<>();
+  private long committedEnd;
+
+  ObservedMirror(Cluster cluster, TopicIdPartition id, CommittedLog source) {
+    this.cluster = cluster;
+    this.id = id;
+    this.source = source;
+  }
+
+  private TopicImage topic() {
+    return Objects.requireNonNull(TopicsImage.of(cluster.observer().image()).find(id.topicId()));
+  }
+
+  private PartitionRegistration registration() {
+    return topic().partitions().get(id.partition());
+  }
+
+  boolean isPromoted() {
+    return MirrorTopics.linkOf(topic()).isEmpty();
+  }
+
+  Optional<MirrorStop> stop() {
+    return Objects.requireNonNull(
+            LinksImage.of(cluster.observer().image()).mirrors().get(id.topicId()))
+        .stopped()
+        .stream()
+        .filter(stop -> stop.partition() == id.partition())
+        .findFirst();
+  }
+
+  /** Called before the source's log is truncated. */
+  void rememberSource() {
+    seenAtSource = List.copyOf(source.batches());
+  }
+
+  void sourceLostRecords() {
+    seenAtSource.stream().filter(batch -> !source.contains(batch)).forEach(lostAtSource::add);
+  }
+
+  /** Looks at a process that is about to report, and may end before the next check. */
+  void look(BrokerProcess process) {
+    if (process.replicas().find(id.topicId(), id.partition()) instanceof Partition replica
+        && replica.view().log() instanceof LogView log) {
+      committedEnd = Math.max(committedEnd, log.highWatermark());
+    }
+  }
+
+  /** The highest high watermark that any replica has had. */
+  long committedEnd() {
+    for (BrokerId broker : cluster.brokers()) {
+      logOn(broker).ifPresent(log -> committedEnd = Math.max(committedEnd, log.highWatermark()));
+    }
+    return committedEnd;
+  }
+
+  private Optional<PartitionView> viewOn(BrokerId broker) {
+    return cluster.isRunning(broker)
+        ? Optional.ofNullable(cluster.process(broker).replicas().find(id.topicId(), id.partition()))
+            .map(Partition::view)
+        : Optional.empty();
+  }
+
+  private Optional<LogView> logOn(BrokerId broker) {
+    return viewOn(broker).map(PartitionView::log);
+  }
+
+  void check() {
+    long committed = committedEnd();
+    for (BrokerId broker : cluster.brokers()) {
+      for (Path file : segments(broker)) {
+        byte[] bytes = SegmentScanner.content(cluster.machine(broker).disk(), file);
+        if (!Objects.equals(
+            checkedFiles.put(broker + ":" + file, Arrays.hashCode(bytes)),
+            Arrays.hashCode(bytes))) {
+          batchesIn(bytes).forEach(batch -> check(broker, batch));
+        }
+      }
+      logOn(broker)
+          .ifPresent(log ->
+              require(
+                  log.logStartOffset() <= source.deletableBefore(),
+                  "MirrorLosesNothing",
+                  "broker %s starts at %d".formatted(broker, log.logStartOffset())));
+      viewOn(broker)
+          .filter(view ->
+              view.role() == Role.LEADER
+                  && view.leaderEpoch() == registration().leaderEpoch()
+                  && cluster.scenario().sparesDisks())
+          .map(PartitionView::log)
+          .ifPresent(log ->
+              require(
+                  log.logEndOffset() >= committed,
+                  "MirrorLosesNothing",
+                  "leader %s ends at %d, before %d"
+                      .formatted(broker, log.logEndOffset(), committed)));
+    }
+    stop()
+        .ifPresent(stop ->
+            require(
+                stop.reason() == Reason.DIVERGED
+                    ? !lostAtSource.isEmpty() || !cluster.scenario().sparesDisks()
+                    : stop.reason() == Reason.COMPACTED && source.isCompacted(),
+                "MirrorStopsForAReason",
+                stop.describe()));
+  }
+
+  /**
+   * Does what {@code ritsem health} asks for if a power loss has taken the end of the log from all
+   * in-sync replicas, and another one keeps it. The link must copy those records again.
+   */
+  void acceptLossByPowerFailure() {
+    ClusterScenario scenario = cluster.scenario();
+    if (scenario.faults().contains(Fault.POWER_LOSS)
+        && !scenario.flushBeforeAck()
+        && registration().recovery().reports().stream()
+            .anyMatch(report -> report.diverged() != null && !report.lossAccepted())) {
+      Operator.ask(cluster, new ElectLeaders(ElectionType.UNCLEAN, List.of(id.topicPartition())));
+    }
+  }
+
+  private void check(BrokerId broker, StoredBatch batch) {
+    boolean isAbort = batch.kind() == StoredBatch.Kind.ABORT_MARKER;
+    boolean isOwn = batch.leaderEpoch() >= Links.MIRROR_EPOCH_MIN;
+    boolean fillsGap =
+        (isAbort || batch.records().isEmpty()) && batch.baseOffset() < source.deletableBefore();
+    require(
+        !isOwn || (isPromoted() && isAbort),
+        "MirrorEpochsStayBelow",
+        "broker %s has %s".formatted(broker, batch));
+    require(
+        isOwn || fillsGap || source.contains(batch) || lostAtSource.contains(batch),
+        "MirrorMatchesSource",
+        "broker %s has %s".formatted(broker, batch));
+  }
+
+  private void require(boolean condition, String rule, String otherwise) {
+    if (!condition) {
+      throw new AssertionError("%s: %s: %s".formatted(rule, id.topicPartition(), otherwise));
+    }
+  }
+
+  private List<Path> segments(BrokerId broker) {
+    SimulatedDisk disk = cluster.machine(broker).disk();
+    return cluster.scenario().logDirectories().stream()
+        .flatMap(directory ->
+            disk.filesBelow(directory.resolve(id.topicPartition().toString())).stream())
+        .filter(SegmentScanner::isSegment)
+        .toList();
+  }
+
+  private static List<StoredBatch> batchesIn(byte[] bytes) {
+    List<StoredBatch> batches = new ArrayList<>();
+    int at = 0;
+    while (StoredBatch.at(ByteBuffer.wrap(bytes), at) instanceof StoredBatch batch) {
+      batches.add(batch);
+      at += batch.sizeInBytes();
+    }
+    return batches;
+  }
+
+  /**
+   * A mirror that no longer follows may begin with a gap of deleted records, which its log start
+   * offset has not crossed. A promotion aborts the transactions whose markers it lacks.
+   */
+  private BitSet requiredOf(LogView log, List<StoredBatch> batches, long endOffset) {
+    long firstCopied =
+        batches.stream()
+            .filter(batch -> batch.nextOffset() > log.logStartOffset() && source.contains(batch))
+            .mapToLong(StoredBatch::baseOffset)
+            .min()
+            .orElse(endOffset);
+    BitSet required =
+        source.requiredFrom(
+            Math.max(log.logStartOffset(), Math.min(firstCopied, source.deletableBefore())));
+    Set<Long> ended = new HashSet<>();
+    for (StoredBatch batch :
+        isPromoted() && source.isCompacted()
+            ? source.batches().reversed()
+            : List.<StoredBatch>of()) {
+      if (batch.kind() == StoredBatch.Kind.TRANSACTIONAL && !ended.contains(batch.producerId())) {
+        required.clear((int) batch.baseOffset(), (int) batch.nextOffset());
+      } else if (batch.kind() != StoredBatch.Kind.PLAIN && batch.baseOffset() < endOffset) {
+        ended.add(batch.producerId());
+      }
+    }
+    return required;
+  }
+
+  /** What is not as it must be after the last fault; null if nothing. */
+  @Nullable String obstacle() {
+    PartitionRegistration registration = registration();
+    if (registration.leader() == null
+        || !registration.isr().containsAll(registration.replicas())
+        || registration.recovery().difference() != null) {
+      return "%s is %s".formatted(id.topicPartition(), registration);
+    }
+    return registration.replicas().stream()
+        .flatMap(broker ->
+            Stream.ofNullable(defectOn(broker))
+                .map(
+                    defect -> "%s on broker %s: %s".formatted(id.topicPartition(), broker, defect)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private @Nullable String defectOn(BrokerId broker) {
+    LogView log = logOn(broker).orElse(null);
+    if (log == null) {
+      return "it is offline";
+    }
+    boolean follows =
+        !isPromoted() && stop().isEmpty() && cluster.observer().exists(source.partition());
+    List<StoredBatch> batches =
+        segments(broker).stream()
+            .flatMap(file ->
+                batchesIn(SegmentScanner.content(cluster.machine(broker).disk(), file)).stream())
+            .toList();
+    if (log.highWatermark() < log.logEndOffset()
+        || (follows && log.logEndOffset() != source.endOffset())) {
+      return "it is committed up to %d of %d, and its source up to %d"
+          .formatted(log.highWatermark(), log.logEndOffset(), source.endOffset());
+    }
+    if ((isPromoted() || follows) && log.lastStableOffset() < log.highWatermark()) {
+      return "a transaction is open from offset " + log.lastStableOffset();
+    }
+    if (follows && batches.stream().anyMatch(lostAtSource::contains)) {
+      return "MirrorMatchesSource: it continues behind records that its source has lost";
+    }
+    BitSet present = new BitSet();
+    batches.stream()
+        .flatMap(batch -> batch.records().stream())
+        .forEach(record -> present.set((int) record.offset()));
+    int end =
+        (int)
+            batches.stream()
+                .filter(batch -> batch.leaderEpoch() < Links.MIRROR_EPOCH_MIN)
+                .mapToLong(StoredBatch::nextOffset)
+                .max()
+                .orElse(0);
+    BitSet missing = requiredOf(log, batches, end);
+    missing.andNot(present);
+    if (!missing.get(0, end).isEmpty()) {
+      return "MirrorMatchesSource: offset %d is missing".formatted(missing.nextSetBit(0));
+    }
+    String difference =
+        follows ? KeyValueState.difference(source, present, log.logStartOffset()) : null;
+    return difference == null ? null : "MirrorMatchesSource: " + difference;
+  }
+}

@@ -1,0 +1,315 @@
+package dev.ritsem.tool.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.testing.Patience;
+import dev.ritsem.testkit.StartedNode;
+import dev.ritsem.tool.cli.command.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Links between two nodes on the command line, as Kafka's clients see them. */
+@Timeout(120)
+class LinkToolsTest {
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+  private static final String[] SMALL = {
+    "offsets.topic.num.partitions=1",
+    "transaction.state.log.num.partitions=1",
+    "ritsem.link.sync.interval.ms=100"
+  };
+
+  @TempDir private Path directory;
+  private StartedNode source;
+  private StartedNode target;
+
+  @BeforeEach
+  void start() {
+    source = node("source");
+    target = node("target");
+    topics(source, "--create", "--topic", "orders", "--config", "segment.ms=9000000");
+  }
+
+  private StartedNode node(String name) {
+    return StartedNode.with(
+        Stream.concat(
+                Stream.of(SMALL),
+                Stream.of(
+                    "log.dirs=" + directory.resolve(name), "ritsem.link.profiles.dir=" + directory))
+            .toArray(String[]::new));
+  }
+
+  @AfterEach
+  void stop() {
+    StartedNode.closeAll(List.of(target, source));
+  }
+
+  @Test
+  void aSwitchKeepsOffsetsIdsTransactionsAndGroups() throws Exception {
+    try (KafkaProducer<String, String> producer =
+            producer(source, Map.of("transactional.id", "t"));
+        Admin from = admin(source);
+        Admin to = admin(target)) {
+      producer.initTransactions();
+      send(producer, "deleted").commitTransaction();
+      send(producer, "aborted").abortTransaction();
+      from.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(2))).all().get();
+      assertThat(create().err()).isEmpty();
+      send(producer, "kept").commitTransaction();
+      topics(source, "--alter", "--topic", "orders", "--partitions", "2");
+      topics(source, "--create", "--topic", "later");
+      from.alterConsumerGroupOffsets("g", Map.of(ORDERS, new OffsetAndMetadata(4, "note")))
+          .all()
+          .get();
+
+      assertThat(link("switch", "east").out())
+          .startsWith("Switched link east.")
+          .contains("all 3 partitions", "1 group");
+
+      assertThat(read(target)).containsExactly("4=kept");
+      assertThat(topics(target, "--describe", "--topic", "orders").out())
+          .contains(
+              from.describeTopics(List.of("orders"))
+                  .allTopicNames()
+                  .get()
+                  .get("orders")
+                  .topicId()
+                  .toString(),
+              "segment.ms=9000000")
+          .doesNotContain("ritsem.mirror.link");
+      assertThat(to.listConsumerGroupOffsets("g").partitionsToOffsetAndMetadata().get())
+          .containsExactly(Map.entry(ORDERS, new OffsetAndMetadata(4, "note")));
+    }
+    // The first producers of both clusters would otherwise have the same ID.
+    write(target, "new");
+    assertThat(read(target)).containsExactly("4=kept", "6=new");
+    assertThat(link("switch", "east").out()).contains("promoted already");
+    assertThat(link("delete", "east").out()).isEqualTo("Deleted link east.\n");
+  }
+
+  @Test
+  void aNewProducerIsNotTakenForOneOfTheSource() throws Exception {
+    topics(target, "--create", "--topic", "own");
+    ToolRun.at(
+        target.bootstrapServers(), "gets the first block of IDs\n", "produce", "--topic", "own");
+    write(source, "first producer");
+    write(source, "second producer");
+    create();
+    link("switch", "east");
+
+    write(target, "new");
+
+    assertThat(read(target)).containsExactly("0=first producer", "1=second producer", "2=new");
+  }
+
+  @Test
+  void aSwitchReplacesTheOffsetsOfAConsumerOfTheMirror() throws Exception {
+    write(source, "one");
+    write(source, "two");
+    try (Admin from = admin(source);
+        Admin to = admin(target)) {
+      from.alterConsumerGroupOffsets("g", Map.of(ORDERS, new OffsetAndMetadata(1))).all().get();
+      create();
+      Patience.awaitAsserted(() ->
+          assertThat(to.listConsumerGroupOffsets("g").partitionsToOffsetAndMetadata().get())
+              .isNotEmpty());
+      to.alterConsumerGroupOffsets("g", Map.of(ORDERS, new OffsetAndMetadata(2))).all().get();
+
+      link("switch", "east");
+
+      assertThat(to.listConsumerGroupOffsets("g").partitionsToOffsetAndMetadata().get())
+          .containsEntry(ORDERS, new OffsetAndMetadata(1));
+    }
+  }
+
+  @Test
+  void aMirrorIsReadOnly() throws Exception {
+    write(source, "one");
+    create();
+    Patience.awaitAsserted(() -> assertThat(read(target)).containsExactly("0=one"));
+
+    assertThatThrownBy(() -> write(target, "two"))
+        .hasCauseInstanceOf(PolicyViolationException.class)
+        .hasMessageContaining("read-only mirror");
+    assertThat(topics(target, "--empty", "--topic", "orders").exitCode())
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(topics(target, "--alter", "--topic", "orders", "--partitions", "2").err())
+        .contains("it is a mirror");
+    assertThat(
+            topics(target, "--create", "--topic", "x", "--config", "ritsem.mirror.link=east").err())
+        .contains("cannot be set or changed");
+    assertThat(
+            ToolRun.at(
+                    target.bootstrapServers(),
+                    "",
+                    "configs",
+                    "--alter",
+                    "--topic",
+                    "orders",
+                    "--delete-config",
+                    "ritsem.mirror.link")
+                .err())
+        .contains("cannot be set or changed");
+    assertThat(link("delete", "east").err()).contains("still has mirror topics");
+  }
+
+  @Test
+  void aPromotionWithoutTheSourceAbortsOpenTransactions() throws Exception {
+    write(source, "one");
+    create();
+    KafkaProducer<String, String> producer = producer(source, Map.of("transactional.id", "t"));
+    producer.initTransactions();
+    send(producer, "open");
+    producer.close(Duration.ZERO);
+    assertThat(link("switch", "east", "--wait", "1").err())
+        .contains("not promoted, because the source has open transactions");
+    source.close();
+
+    Patience.awaitAsserted(() ->
+        assertThat(link("status", "east").out()).contains("orders-0: cannot read the source"));
+    assertThat(ToolRun.at(target.bootstrapServers(), "", "health").out())
+        .contains("Link east does not copy 1 partition");
+    assertThat(link("promote", "east").err()).contains("may be missing", "nothing was changed");
+    assertThat(link("promote", "east", "--yes").exitCode()).isZero();
+
+    write(target, "two");
+    assertThat(read(target)).containsExactly("0=one", "3=two");
+  }
+
+  @Test
+  void aMirrorOutlastsItsSourceTopicUntilItIsDeleted() throws Exception {
+    write(source, "old");
+    create();
+    Patience.awaitAsserted(() -> assertThat(read(target)).containsExactly("0=old"));
+
+    topics(source, "--delete", "--topic", "orders");
+    topics(source, "--create", "--topic", "orders");
+    write(source, "new");
+
+    Patience.awaitAsserted(
+        () -> assertThat(link("status").out()).contains("has deleted it and created it again"));
+    assertThat(link("switch", "east").exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(read(target)).containsExactly("0=old");
+    topics(target, "--delete", "--topic", "orders");
+    Patience.awaitAsserted(() -> assertThat(read(target)).containsExactly("0=new"));
+  }
+
+  @Test
+  void aFenceThatFailsPromotesNothing() throws IOException {
+    create();
+    Path fence =
+        Files.writeString(directory.resolve("fence"), "#!/bin/sh\necho no firewall\nexit 3\n");
+    assertThat(fence.toFile().setExecutable(true)).isTrue();
+
+    assertThat(link("switch", "east", "--dry-run", "--fence", fence.toString()).out())
+        .startsWith("The switch is possible");
+    assertThat(link("switch", "east", "--fence", fence.toString()).err())
+        .contains("no firewall", "has exited with 3");
+    assertThat(link("status").out()).contains("is following");
+  }
+
+  @Test
+  void aMissingProfileCanBeAddedLater() throws Exception {
+    write(source, "one");
+    assertThat(link("create", "east", "--profile", "../east").err()).contains("name of a profile");
+    assertThat(link("create", "east", "--profile", "east", "--prefix", "").err())
+        .contains("Cannot read the profile", "east.properties");
+
+    Files.writeString(
+        directory.resolve("east.properties"), "bootstrap.servers=" + source.bootstrapServers());
+
+    Patience.awaitAsserted(() -> assertThat(read(target)).containsExactly("0=one"));
+  }
+
+  private ToolRun create() {
+    return link("create", "east", "--from", source.bootstrapServers());
+  }
+
+  private ToolRun link(String... arguments) {
+    return ToolRun.of(
+        Stream.of(
+                List.of("link"),
+                List.of(arguments),
+                List.of("--bootstrap-server", target.bootstrapServers()))
+            .flatMap(List::stream)
+            .toArray(String[]::new));
+  }
+
+  private static ToolRun topics(StartedNode node, String... options) {
+    return ToolRun.at(node.bootstrapServers(), "", "topics", options);
+  }
+
+  private static Admin admin(StartedNode node) {
+    return Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));
+  }
+
+  private static KafkaProducer<String, String> producer(
+      StartedNode node, Map<String, Object> more) {
+    Map<String, Object> properties = new HashMap<>(more);
+    properties.put("bootstrap.servers", node.bootstrapServers());
+    return new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer());
+  }
+
+  private static KafkaProducer<String, String> send(
+      KafkaProducer<String, String> producer, String value) throws Exception {
+    producer.beginTransaction();
+    producer.send(new ProducerRecord<>("orders", 0, null, value)).get();
+    return producer;
+  }
+
+  private static void write(StartedNode node, String value) throws Exception {
+    try (KafkaProducer<String, String> producer = producer(node, Map.of())) {
+      producer.send(new ProducerRecord<>("orders", 0, null, value)).get();
+    }
+  }
+
+  /** The committed records, each with its offset. */
+  private static List<String> read(StartedNode node) {
+    List<String> records = new ArrayList<>();
+    Map<String, Object> properties =
+        Map.of(
+            "bootstrap.servers",
+            node.bootstrapServers(),
+            "isolation.level",
+            "read_committed",
+            "fetch.max.wait.ms",
+            "50",
+            "allow.auto.create.topics",
+            "false");
+    try (KafkaConsumer<String, String> consumer =
+        new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer())) {
+      consumer.assign(List.of(ORDERS));
+      consumer.seekToBeginning(List.of(ORDERS));
+      long end = Objects.requireNonNull(consumer.endOffsets(List.of(ORDERS)).get(ORDERS));
+      while (consumer.position(ORDERS) < end) {
+        consumer
+            .poll(Duration.ofMillis(100))
+            .forEach(record -> records.add(record.offset() + "=" + record.value()));
+      }
+    }
+    return records;
+  }
+}

@@ -88,8 +88,9 @@ final class ObservedMirror {
 
   /** Looks at a process that is about to report, and may end before the next check. */
   void look(BrokerProcess process) {
-    if (process.replicas().find(id.topicId(), id.partition()) instanceof Partition replica
-        && replica.view().log() instanceof LogView log) {
+    Partition replica = process.replicas().find(id.topicId(), id.partition());
+    LogView log = replica == null ? null : replica.view().log();
+    if (log != null) {
       committedEnd = Math.max(committedEnd, log.highWatermark());
     }
   }
@@ -200,9 +201,11 @@ final class ObservedMirror {
   private static List<StoredBatch> batchesIn(byte[] bytes) {
     List<StoredBatch> batches = new ArrayList<>();
     int at = 0;
-    while (StoredBatch.at(ByteBuffer.wrap(bytes), at) instanceof StoredBatch batch) {
+    StoredBatch batch = StoredBatch.at(ByteBuffer.wrap(bytes), at);
+    while (batch != null) {
       batches.add(batch);
       at += batch.sizeInBytes();
+      batch = StoredBatch.at(ByteBuffer.wrap(bytes), at);
     }
     return batches;
   }

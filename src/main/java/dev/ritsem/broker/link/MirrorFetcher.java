@@ -8,7 +8,6 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.broker.link.MirrorPartitionCore.Position;
 import dev.ritsem.broker.link.PartitionOffsets.Wanted;
-import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.link.LinkRequest.StopMirror;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
 import dev.ritsem.broker.metadata.link.MirrorStop;
@@ -145,7 +144,8 @@ final class MirrorFetcher {
       if (read == null || awaitsFollowers(read)) {
         continue;
       }
-      if (core.leader() instanceof BrokerId leader) {
+      BrokerId leader = core.leader();
+      if (leader != null) {
         byLeader.computeIfAbsent(leader, first -> new ArrayList<>()).add(read);
       } else {
         withoutLeader.add(core);
@@ -166,11 +166,8 @@ final class MirrorFetcher {
   private @Nullable Read readOf(MirrorPartitionCore core) {
     Partition replica = node.replicas().find(core.id().topicId(), core.id().partition());
     PartitionView view = replica == null ? null : replica.view();
-    return replica != null
-            && view != null
-            && view.role() == Role.LEADER
-            && view.log() instanceof LogView records
-        ? new Read(core, replica, new Position(view.leaderEpoch(), records, view.config()))
+    return replica != null && view != null && view.role() == Role.LEADER && view.log() != null
+        ? new Read(core, replica, new Position(view.leaderEpoch(), view.log(), view.config()))
         : null;
   }
 
@@ -303,7 +300,8 @@ final class MirrorFetcher {
             starts -> {
               for (Read read : reads) {
                 TopicPartition name = read.source().topicPartition();
-                if (starts.values().get(name) instanceof Long offset) {
+                Long offset = starts.values().get(name);
+                if (offset != null) {
                   read.core().startsAt(offset, read.at(), node.clock().nowMs());
                 } else {
                   failed(List.of(read.core()), Objects.requireNonNull(starts.failures().get(name)));
@@ -394,16 +392,19 @@ final class MirrorFetcher {
         core.failed(refusal(fetched.errorCode()), nowMs);
       } else if (fetched.diverges()) {
         core.denied(read.at(), nowMs);
-      } else if (core.fetched(
-              read.at(),
-              fetched.bytes(),
-              fetched.logStartOffset(),
-              fetched.highWatermark(),
-              askedMs,
-              nowMs)
-          instanceof MirrorAppend append) {
-        partitions.put(core.id(), Objects.requireNonNull(partitions.remove(core.id())));
-        appends.add(append(read, append).toCompletableFuture());
+      } else {
+        MirrorAppend append =
+            core.fetched(
+                read.at(),
+                fetched.bytes(),
+                fetched.logStartOffset(),
+                fetched.highWatermark(),
+                askedMs,
+                nowMs);
+        if (append != null) {
+          partitions.put(core.id(), Objects.requireNonNull(partitions.remove(core.id())));
+          appends.add(append(read, append).toCompletableFuture());
+        }
       }
     }
     return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))

@@ -191,8 +191,8 @@ final class MirrorPartitionCore {
     sourceEnd = highWatermark;
     sample(at.log(), askedMs);
     SourceBatches batches = SourceBatches.of(bytes, at.offset(), at.leaderEpoch());
-    if (batches.stop() instanceof Reason reason) {
-      stop(reason, at);
+    if (batches.stop() != null) {
+      stop(batches.stop(), at);
     } else if (batches.isCompacted() && mayHaveMissedDeletions(at, nowMs)) {
       stop(Reason.COMPACTED, at);
     } else if (batches.isTooNew()) {

@@ -87,14 +87,12 @@ record MirrorReports(long askedMs, Map<TopicPartition, Progress> partitions) {
   }
 
   private long highWatermark(TopicPartition name) {
-    return partitions.get(name) instanceof Progress progress
-        ? Math.max(0, progress.highWatermark())
-        : 0;
+    Progress progress = partitions.get(name);
+    return progress == null ? 0 : Math.max(0, progress.highWatermark());
   }
 
   private long currentAtMs(TopicPartition name) {
-    return partitions.get(name) instanceof Progress progress && progress.lagMs() >= 0
-        ? askedMs - progress.lagMs()
-        : 0;
+    Progress progress = partitions.get(name);
+    return progress != null && progress.lagMs() >= 0 ? askedMs - progress.lagMs() : 0;
   }
 }

@@ -183,13 +183,14 @@ final class SourceTopics {
         .thenAcceptAsync(
             response -> {
               for (DescribeConfigsResult result : response.results()) {
+                Uuid id = ids.get(result.resourceName());
                 if (result.errorCode() != ErrorCode.NONE.code()) {
                   problems.add(
                       notFollowed(
                           result.resourceName(),
                           "The source responds to DescribeConfigs with %s."
                               .formatted(Errors.forCode(result.errorCode()))));
-                } else if (ids.get(result.resourceName()) instanceof Uuid id) {
+                } else if (id != null) {
                   configs.put(id, copied(result.configs()));
                 }
               }

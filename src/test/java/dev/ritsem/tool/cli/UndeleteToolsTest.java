@@ -45,11 +45,8 @@ class UndeleteToolsTest {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
       admin.alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(1))).all().get();
       String id =
-          admin
-              .describeTopics(List.of("orders"))
-              .allTopicNames()
-              .get()
-              .get("orders")
+          Objects.requireNonNull(
+                  admin.describeTopics(List.of("orders")).allTopicNames().get().get("orders"))
               .topicId()
               .toString();
 

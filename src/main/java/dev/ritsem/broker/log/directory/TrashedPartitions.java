@@ -131,8 +131,8 @@ public final class TrashedPartitions {
    * which a restored backup can leave, the shorter one is set aside.
    */
   synchronized void put(TopicIdPartition id, Path files, OpenState state) {
-    if (trashed.get(Key.of(id)) instanceof Trashed other
-        && other.state().keptOffset() > state.keptOffset()) {
+    Trashed other = trashed.get(Key.of(id));
+    if (other != null && other.state().keptOffset() > state.keptOffset()) {
       setAside(id, files);
       return;
     }

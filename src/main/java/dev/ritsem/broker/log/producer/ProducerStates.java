@@ -454,13 +454,12 @@ public final class ProducerStates {
    * An abort that a leader has decided by itself is not final until then.
    */
   public void restoreUncommitted(List<AbortedTransaction> aborted) {
-    List<Ended> all = new ArrayList<>(endedAboveHighWatermark);
-    aborted.forEach(one -> all.add(new Ended(one.firstOffset(), one.lastOffset())));
+    Map<Long, Long> firstByLast = new TreeMap<>();
+    aborted.forEach(one -> firstByLast.put(one.lastOffset(), one.firstOffset()));
+    endedAboveHighWatermark.forEach(
+        one -> firstByLast.merge(one.lastOffset(), one.firstOffset(), Math::min));
     endedAboveHighWatermark.clear();
-    all.stream()
-        .distinct()
-        .sorted(Comparator.comparingLong(Ended::lastOffset))
-        .forEach(endedAboveHighWatermark::add);
+    firstByLast.forEach((last, first) -> endedAboveHighWatermark.add(new Ended(first, last)));
   }
 
   /** Removes ended transactions whose marker is below the high watermark. */

@@ -91,9 +91,12 @@ final class DirectoryTrash {
   }
 
   boolean isArriving(TopicIdPartition id) {
-    return expected.contains(id)
-        || (arrivals.get(id.topicPartition()) instanceof Arrival arrival
-            && arrival.id().equals(id));
+    // In this order, because an expected replica is added to the arrivals first.
+    if (expected.contains(id)) {
+      return true;
+    }
+    Arrival arrival = arrivals.get(id.topicPartition());
+    return arrival != null && arrival.id().equals(id);
   }
 
   boolean contains(TopicIdPartition id) {

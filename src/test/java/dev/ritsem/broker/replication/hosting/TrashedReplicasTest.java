@@ -158,9 +158,10 @@ class TrashedReplicasTest {
   private static Partition leader(ReplicationTestNode node, TopicId id) {
     Patience.await(
         "the replica leads",
-        () ->
-            node.replicas().find(id, 0) instanceof Partition found
-                && found.view().role() == Role.LEADER);
+        () -> {
+          Partition found = node.replicas().find(id, 0);
+          return found != null && found.view().role() == Role.LEADER;
+        });
     return Objects.requireNonNull(node.replicas().find(id, 0));
   }
 

@@ -245,6 +245,14 @@ ritsem.coordinator.group:type=group:
 ritsem.coordinator.group:type=group-lag:
   lag: Number of offsets from the committed offset to the high watermark, or of unfinished records for a share group.
 
+ritsem.server:type=Link:
+  LagRecords: Number of offsets that the [mirror partitions](../guides/migrate/link.md) led by this node lack, as far as it is known.
+  MaxLagSeconds: Age of the newest state of the source that all those partitions are known to have.
+  PartitionsWithUnknownLag: Number of those partitions that have not caught up since this node began to lead them, plus all stopped ones.
+  Paused: 1 if the link is paused.
+  Problems: Number of partitions that do not advance, and of problems with topics, groups, ACLs and quotas. `ritsem link status` describes them.
+  StoppedPartitions: Number of partitions in the cluster that will never be copied again.
+
 ritsem.log:type=Integrity:
   DamagedRangesPerSec: Offset ranges found to be [corrupted](../guides/operate/repair-corrupted-data.md).
   PartitionsWithLostRecords: Number of partitions led by this node that are known to have lost records.

@@ -9,6 +9,7 @@ import dev.ritsem.client.admin.Health;
 import dev.ritsem.client.admin.LinkBacklog;
 import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.client.admin.LogDirsDescription;
+import dev.ritsem.client.admin.MirrorVerification;
 import dev.ritsem.client.admin.NewLink;
 import dev.ritsem.client.admin.OffsetChange;
 import dev.ritsem.client.admin.OffsetQuery;
@@ -210,6 +211,17 @@ public final class Admin implements AutoCloseable {
    */
   public CompletionStage<LinkBacklog> compareLink(String name) {
     return links().compare(name);
+  }
+
+  /**
+   * Compares a few megabytes of a mirror partition with its source, byte for byte. The link must be
+   * following.
+   *
+   * @param offset 0 at first, and then the next offset of the last result. Records that one side
+   *     has deleted are skipped
+   */
+  public CompletionStage<MirrorVerification> verifyMirror(TopicPartition partition, long offset) {
+    return links().verify(partition, offset);
   }
 
   /** Stops a link until it is resumed. */

@@ -56,7 +56,8 @@ final class Links extends ClusterMutation {
 
   private static final String PREFIX = "copy-";
   private static final LinkDefinition LINK =
-      new LinkDefinition("self", "localhost:9092", "", ClusterScenario.TOPIC, ".*", PREFIX, 3);
+      new LinkDefinition(
+          "self", "localhost:9092", "", ClusterScenario.TOPIC, ".*", PREFIX, 3, false);
   private static final BrokerId ANY = new BrokerId(Integer.MAX_VALUE);
   private static final int STEP_MS = 150;
   private static final int ONE_IN_UNCLEAN = 5;
@@ -226,8 +227,9 @@ final class Links extends ClusterMutation {
     for (Mirror mirror : LinksImage.of(image).mirrors()) {
       TopicImage topic = Objects.requireNonNull(TopicsImage.of(image).find(mirror.topicId()));
       for (int number = 0; number < topic.partitions().size(); number++) {
-        if (sources.get(new TopicIdPartition(mirror.sourceId(), mirror.sourceTopic(), number))
-            instanceof CommittedLog source) {
+        CommittedLog source =
+            sources.get(new TopicIdPartition(mirror.sourceId(), mirror.sourceTopic(), number));
+        if (source != null) {
           mirrors.computeIfAbsent(
               new TopicIdPartition(topic.id(), topic.name(), number),
               id -> new ObservedMirror(cluster, id, source));

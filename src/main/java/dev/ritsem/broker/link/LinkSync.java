@@ -14,7 +14,6 @@ import dev.ritsem.broker.metadata.link.LinkEvent.MirrorCaughtUp;
 import dev.ritsem.broker.metadata.link.LinkRequest.NoteCaughtUp;
 import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
-import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinksReport;
@@ -62,6 +61,7 @@ final class LinkSync {
   private final SourceCluster source;
   private final SourceTopics topics;
   private final GroupOffsetCopy groups;
+  private final SourceAccess access;
 
   /** The end of the last round that was requested; never fails. */
   private CompletionStage<?> idle = CompletableFuture.completedFuture(null);
@@ -78,6 +78,7 @@ final class LinkSync {
   private long offsetsReadMs = MirrorPartitionCore.UNKNOWN;
   private List<String> topicProblems = List.of();
   private List<String> groupProblems = List.of();
+  private List<String> accessProblems = List.of();
   private String failure = "";
   private String delay = "";
 
@@ -87,6 +88,7 @@ final class LinkSync {
     this.thread = thread;
     this.source = source;
     this.topics = new SourceTopics(link, node, thread, source);
+    this.access = new SourceAccess(link.name(), node, thread, source);
     this.groups =
         new GroupOffsetCopy(link, thread, source, new ClusterClient(node.brokers(), node.self()));
   }
@@ -115,7 +117,7 @@ final class LinkSync {
 
   private List<String> problems() {
     return limited(
-        Stream.of(List.of(failure, delay), topicProblems, groupProblems)
+        Stream.of(List.of(failure, delay), topicProblems, groupProblems, accessProblems)
             .flatMap(List::stream)
             .filter(text -> !text.isEmpty())
             .toList());
@@ -170,9 +172,14 @@ final class LinkSync {
             thread);
   }
 
+  private CompletionStage<Void> followAccess() {
+    return access.follow().thenAcceptAsync(problems -> accessProblems = problems, thread);
+  }
+
+  /** Begins with the ACLs, so that they protect a new mirror from its start. */
   private CompletionStage<Followed> followTopics(boolean readsAllConfigs) {
-    return topics
-        .follow(readsAllConfigs)
+    return (link.copiesAccess() ? followAccess() : done())
+        .thenComposeAsync(copied -> topics.follow(readsAllConfigs), thread)
         .thenApplyAsync(
             followed -> {
               topicProblems = List.copyOf(followed.problems());
@@ -277,6 +284,7 @@ final class LinkSync {
   private List<String> obstacles(RestorePoint point, boolean hasCommitted) {
     List<String> all = new ArrayList<>(topicProblems);
     all.addAll(hasCommitted ? groupProblems : List.of());
+    all.addAll(accessProblems);
     for (Mirrored one : LinksImage.mirrorsOf(node.images().current(), link.name())) {
       if (!one.mirror().stopped().isEmpty()) {
         all.add("Partitions of %s have stopped.".formatted(one.topic().name()));
@@ -378,7 +386,7 @@ final class LinkSync {
   private CompletionStage<Void> noteCaughtUp(MirrorReports reports) {
     List<MirrorCaughtUp> due =
         LinksImage.mirrorsOf(node.images().current(), link.name()).stream()
-            .filter(one -> isCompacted(one.topic()))
+            .filter(Mirrored::isCompacted)
             .filter(one ->
                 reports.caughtUpAtMs(one) - one.mirror().caughtUpAtMs()
                     > one.topic().own(TopicSettings.DELETE_RETENTION_MS) / RETENTION_PART)
@@ -388,11 +396,6 @@ final class LinkSync {
     return due.isEmpty()
         ? done()
         : node.controller().ask(new NoteCaughtUp(due)).thenAccept(changes -> {});
-  }
-
-  private static boolean isCompacted(TopicImage topic) {
-    return topic.own(TopicSettings.CLEANUP_POLICY).contains("compact")
-        || topic.own(TopicSettings.ERASURE_LAG_MS) >= 0;
   }
 
   private static CompletionStage<Void> done() {

@@ -6,9 +6,11 @@ import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.link.LinksImage;
+import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
 import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinksReport;
+import dev.ritsem.wire.calls.MirrorComparison;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ final class RunningLink {
   private final RunningLinks.Parts node;
   private final Executor thread;
   private final MirrorFetcher fetcher;
+  private final MirrorVerifier verifier;
   private final CoalescedTask update;
   private @Nullable LinkSync sync;
   private boolean isClosed;
@@ -40,6 +43,7 @@ final class RunningLink {
     this.fetcher =
         new MirrorFetcher(
             definition.name(), node, thread, new SourceCluster(node.sources(), definition));
+    this.verifier = new MirrorVerifier(node, thread, new SourceCluster(node.sources(), definition));
     this.update = new CoalescedTask(thread, this::followImage);
   }
 
@@ -109,11 +113,16 @@ final class RunningLink {
         .thenCompose(comparison -> comparison);
   }
 
+  CompletionStage<MirrorComparison> verify(Mirrored one, int partition, long offset) {
+    return verifier.step(one, partition, offset);
+  }
+
   CompletionStage<Void> close() {
     return CompletableFuture.runAsync(
         () -> {
           isClosed = true;
           fetcher.close();
+          verifier.close();
           endSync();
         },
         thread);

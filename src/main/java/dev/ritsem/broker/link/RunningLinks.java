@@ -16,11 +16,17 @@ import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.link.ClusterLink;
 import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
+import dev.ritsem.broker.metadata.link.Mirror;
+import dev.ritsem.broker.metadata.topic.MirrorTopics;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Replicas;
 import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.LinksReport;
 import dev.ritsem.wire.calls.LinksReport.Progress;
+import dev.ritsem.wire.calls.MirrorComparison;
+import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,10 +114,11 @@ public final class RunningLinks {
     List<CompletableFuture<LinksReport.Entry>> entries = new ArrayList<>();
     for (ClusterLink link : LinksImage.of(image).links()) {
       LinksReport.Entry known = inMetadata(link, LinksImage.mirrorsOf(image, link.name()));
+      RunningLink one = running.get(link.name());
       entries.add(
-          running.get(link.name()) instanceof RunningLink one
-              ? one.complete(known).toCompletableFuture()
-              : CompletableFuture.completedFuture(known));
+          one == null
+              ? CompletableFuture.completedFuture(known)
+              : one.complete(known).toCompletableFuture());
     }
     return CompletableFuture.allOf(entries.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> new LinksReport(entries.stream().map(CompletableFuture::join).toList()));
@@ -148,18 +155,43 @@ public final class RunningLinks {
    * @return fails with a {@link WireException}: NOT_CONTROLLER if another broker does that
    */
   public CompletionStage<LinkComparison> compare(String name) {
-    if (LinksImage.of(node.images().current()).require(name).state() != LinkState.FOLLOWING) {
-      throw WireException.invalidRequest("The link %s is paused or promoted.".formatted(name));
+    return explained(following(name).compare(), ErrorCode.NOT_CONTROLLER);
+  }
+
+  /**
+   * Compares some batches of a mirror with its source.
+   *
+   * @return fails with a {@link WireException}
+   */
+  public CompletionStage<MirrorComparison> verify(RitsemCalls.MirrorPosition at) {
+    ClusterImage image = node.images().current();
+    TopicImage topic = TopicsImage.of(image).find(at.topic());
+    Mirror mirror = topic == null ? null : LinksImage.of(image).mirrors().get(topic.id());
+    if (topic == null
+        || mirror == null
+        || MirrorTopics.linkOf(topic).isEmpty()
+        || topic.partition(at.partition()) == null) {
+      throw WireException.invalidRequest(
+          "%s-%s is no partition of a mirror.".formatted(at.topic(), at.partition()));
     }
-    return Optional.ofNullable(running.get(name))
-        .orElseThrow(RunningLinks::notResponsible)
-        .compare()
-        .exceptionally(failure -> {
-          throw CompletionCause.of(failure) instanceof WireException known
-                  && known.error() == ErrorCode.NOT_CONTROLLER
-              ? known
-              : new WireException(ErrorCode.NETWORK_EXCEPTION, SourceCluster.reason(failure));
-        });
+    return explained(
+        following(MirrorTopics.linkOf(topic))
+            .verify(new Mirrored(topic, mirror), at.partition(), at.offset()),
+        ErrorCode.INVALID_REQUEST);
+  }
+
+  private RunningLink following(String name) {
+    var _ = LinksImage.of(node.images().current()).requireFollowing(name);
+    return Optional.ofNullable(running.get(name)).orElseThrow(RunningLinks::notResponsible);
+  }
+
+  /** The source's error codes would pass for those of this cluster. */
+  private static <T> CompletionStage<T> explained(CompletionStage<T> result, ErrorCode own) {
+    return result.exceptionally(failure -> {
+      throw CompletionCause.of(failure) instanceof WireException known && known.error() == own
+          ? known
+          : new WireException(ErrorCode.NETWORK_EXCEPTION, SourceCluster.reason(failure));
+    });
   }
 
   static WireException notResponsible() {

@@ -1,6 +1,7 @@
 package dev.ritsem.client.admin;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,7 +53,23 @@ public record LinkDescription(
       Optional<Duration> lagTime,
       long missedRecords,
       boolean isStopped,
-      Optional<String> problem) {}
+      Optional<String> problem) {
+    /** The sum of some partitions; empty if one is not known, or there is none. */
+    public static Optional<Long> lagRecordsOf(List<MirrorPartition> partitions) {
+      return partitions.stream().anyMatch(one -> one.lagRecords().isEmpty())
+          ? Optional.empty()
+          : partitions.stream().map(one -> one.lagRecords().orElseThrow()).reduce(Long::sum);
+    }
+
+    /** The longest of some partitions; empty if one is not known, or there is none. */
+    public static Optional<Duration> lagTimeOf(List<MirrorPartition> partitions) {
+      return partitions.stream().anyMatch(one -> one.lagTime().isEmpty())
+          ? Optional.empty()
+          : partitions.stream()
+              .map(one -> one.lagTime().orElseThrow())
+              .max(Comparator.naturalOrder());
+    }
+  }
 
   /** Whether neither the link nor one of its partitions has a problem. */
   public boolean isHealthy() {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param topics a regular expression for the source's topics, and {@code groups} for its groups
  * @param prefix of the names of the mirrors and the groups; usually empty
  * @param replicationFactor of new mirrors; 0 for that of their source, as far as there are brokers
+ * @param copiesAccess whether it copies all ACLs and client quotas
  */
 public record LinkDefinition(
     String name,
@@ -25,7 +26,8 @@ public record LinkDefinition(
     String topics,
     String groups,
     String prefix,
-    int replicationFactor) {
+    int replicationFactor,
+    boolean copiesAccess) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}");
   private static final int TEXT_LENGTH_MAX = 8_192;
 
@@ -60,6 +62,7 @@ public record LinkDefinition(
     }
     if (!prefix.isEmpty()) {
       requireName("prefix", prefix);
+      require(!copiesAccess, "A link with a prefix cannot copy ACLs and quotas.");
     }
     require(replicationFactor >= 0, "The replication factor must not be negative.");
     var _ = ClientPattern.compile(topics);

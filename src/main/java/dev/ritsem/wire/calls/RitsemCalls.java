@@ -121,6 +121,17 @@ public final class RitsemCalls {
     }
   }
 
+  /** Compares some batches of a mirror partition with its source. */
+  public static final RitsemCall<MirrorPosition, MirrorComparison> VERIFY_MIRROR =
+      new RitsemCall<>("VerifyMirror", 0, ALTER, MirrorPosition.class, MirrorComparison.class);
+
+  /** The request of {@link #VERIFY_MIRROR}. */
+  public record MirrorPosition(String topic, int partition, long offset) {
+    public MirrorPosition {
+      Objects.requireNonNull(topic);
+    }
+  }
+
   /** The request of {@link #DELETE_LINK} and {@link #COMPARE_LINK}. */
   public record LinkName(String name) {
     public LinkName {

@@ -205,12 +205,23 @@ class MetadataSerializerTest {
         Arguments.of(
             new LinkEvent.LinkChanged(
                 new ClusterLink(
-                    new LinkDefinition("a", "h:1", "", ".*", "g", "p", 2), LinkState.PAUSED)),
+                    new LinkDefinition("a", "h:1", "", ".*", "g", "p", 2, false),
+                    LinkState.PAUSED)),
             "link-changed-1",
             "bf646c696e6bbf6a646566696e6974696f6ebf646e616d65616170626f6f747374726170"
                 + "5365727665727363683a316770726f66696c656066746f70696373622e2a6667726f7570"
-                + "736167667072656669786170717265706c69636174696f6e466163746f7202ff65737461"
-                + "746566504155534544ffff"),
+                + "736167667072656669786170717265706c69636174696f6e466163746f72026c636f7069"
+                + "6573416363657373f4ff65737461746566504155534544ffff"),
+        Arguments.of(
+            new LinkEvent.AccessCopied("a", new AclRecord(2, 3, "t", "U:u", "*", 3, 3), null),
+            "access-copied-1",
+            "bf646c696e6b61616361636cbf6c7265736f7572636554797065026b7061747465726e54"
+                + "797065036c7265736f757263654e616d656174697072696e636970616c63553a7564686f"
+                + "7374612a696f7065726174696f6e036a7065726d697373696f6e03ffff"),
+        Arguments.of(
+            new LinkEvent.AccessReleased(null, new QuotaEntity("u", null, null)),
+            "access-released-1",
+            "bf6571756f7461bf64757365726175ffff"),
         Arguments.of(new LinkEvent.LinkDeleted("a"), "link-deleted-1", "bf646e616d656161ff"),
         Arguments.of(
             new LinkEvent.MirrorCreated(new Mirror(ID, "t", ID, 1, List.of())),
@@ -397,6 +408,24 @@ class MetadataSerializerTest {
             List.of(
                 new GroupConfigsChanged("g", Map.of("a", "1", "b", "2"), Set.of()),
                 new GroupConfigsChanged("h", Map.of("a", "3"), Set.of())));
+
+    Object read = serializer.fromBinary(serializer.toBinary(image), "image-1");
+
+    assertThat(read).isEqualTo(image).isNotEqualTo(IMAGE);
+  }
+
+  @Test
+  void theImageContainsLinksAndWhatTheyOwn() throws Exception {
+    ClusterImage image =
+        IMAGE.applyAll(
+            List.of(
+                new LinkEvent.LinkChanged(
+                    new ClusterLink(
+                        new LinkDefinition("a", "h:1", "", ".*", ".*", "", 0, true),
+                        LinkState.FOLLOWING)),
+                new LinkEvent.MirrorCreated(new Mirror(ID, "t", ID, 1, List.of())),
+                new LinkEvent.AccessCopied("a", new AclRecord(2, 3, "t", "U:u", "*", 3, 3), null),
+                new LinkEvent.AccessCopied("a", null, new QuotaEntity("", null, null))));
 
     Object read = serializer.fromBinary(serializer.toBinary(image), "image-1");
 

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.StartedNode;
 import dev.ritsem.tool.cli.command.ExitCode;
+import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +27,18 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +54,9 @@ class LinkToolsTest {
   private static final String[] SMALL = {
     "offsets.topic.num.partitions=1",
     "transaction.state.log.num.partitions=1",
-    "ritsem.link.sync.interval.ms=100"
+    "ritsem.link.sync.interval.ms=100",
+    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users=User:ANONYMOUS"
   };
 
   @TempDir private Path directory;
@@ -85,17 +102,17 @@ class LinkToolsTest {
           .all()
           .get();
 
-      assertThat(link("switch", "east").out())
+      ToolRun switched = link("switch", "east", "--verify");
+      assertThat(switched.out())
           .startsWith("Switched link east.")
           .contains("all 3 partitions", "1 group");
+      assertThat(switched.err()).contains("equal in every byte: 4 in 3 partitions.");
 
       assertThat(read(target)).containsExactly("4=kept");
       assertThat(topics(target, "--describe", "--topic", "orders").out())
           .contains(
-              from.describeTopics(List.of("orders"))
-                  .allTopicNames()
-                  .get()
-                  .get("orders")
+              Objects.requireNonNull(
+                      from.describeTopics(List.of("orders")).allTopicNames().get().get("orders"))
                   .topicId()
                   .toString(),
               "segment.ms=9000000")
@@ -143,6 +160,62 @@ class LinkToolsTest {
       assertThat(to.listConsumerGroupOffsets("g").partitionsToOffsetAndMetadata().get())
           .containsEntry(ORDERS, new OffsetAndMetadata(1));
     }
+  }
+
+  @Test
+  void aclsAndQuotasFollowTheSource() throws Exception {
+    AclBinding read =
+        new AclBinding(
+            new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+            new AccessControlEntry("User:ada", "*", AclOperation.READ, AclPermissionType.ALLOW));
+    ClientQuotaEntity anyUser = new ClientQuotaEntity(Collections.singletonMap("user", null));
+    try (Admin from = admin(source);
+        Admin to = admin(target)) {
+      from.createAcls(List.of(read)).all().get();
+      from.alterClientQuotas(
+              List.of(
+                  new ClientQuotaAlteration(
+                      anyUser, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e9)))))
+          .all()
+          .get();
+
+      assertThat(link("create", "east", "--from", source.bootstrapServers(), "--access").err())
+          .isEmpty();
+
+      Patience.awaitAsserted(() -> {
+        assertThat(to.describeAcls(AclBindingFilter.ANY).values().get()).containsExactly(read);
+        assertThat(to.describeClientQuotas(ClientQuotaFilter.all()).entities().get())
+            .isEqualTo(Map.of(anyUser, Map.of("producer_byte_rate", 1e9)));
+      });
+      from.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
+      Patience.awaitAsserted(
+          () -> assertThat(to.describeAcls(AclBindingFilter.ANY).values().get()).isEmpty());
+    }
+    assertThat(link("create", "test", "--from", "h:1", "--access", "--prefix", "t.").err())
+        .contains("with a prefix cannot copy ACLs");
+  }
+
+  @Test
+  void verifyFindsASourceThatHasReplacedRecordsInTheSameEpoch() throws Exception {
+    write(source, "one");
+    write(source, "two");
+    create();
+    Patience.awaitAsserted(() -> assertThat(read(target)).hasSize(2));
+    assertThat(link("verify", "east").out())
+        .isEqualTo("Batches that are equal in every byte: 2 in 1 partition.\n");
+
+    Path segment = directory.resolve("source/orders-0/00000000000000000000.log");
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
+    RecordBatch second = RecordBatch.at(bytes, RecordBatch.at(bytes, 0).sizeInBytes());
+    bytes.put(second.position() + second.sizeInBytes() - 2, (byte) 'x');
+    bytes.putInt(second.position() + RecordBatch.CRC_AT, (int) second.computedCrc());
+    Files.write(segment, bytes.array(), StandardOpenOption.WRITE);
+
+    ToolRun verified = link("verify", "east");
+    assertThat(verified.out()).contains("orders-0 differs from its source at offset 1.");
+    assertThat(verified.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(link("switch", "east", "--verify").err())
+        .contains("not promoted, because it is not known to equal");
   }
 
   @Test
@@ -211,6 +284,8 @@ class LinkToolsTest {
 
     Patience.awaitAsserted(
         () -> assertThat(link("status").out()).contains("has deleted it and created it again"));
+    assertThat(link("verify", "east").out())
+        .contains("orders cannot be compared: Topic orders was deleted");
     assertThat(link("switch", "east").exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(read(target)).containsExactly("0=old");
     topics(target, "--delete", "--topic", "orders");

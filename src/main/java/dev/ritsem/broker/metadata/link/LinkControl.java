@@ -15,6 +15,7 @@ import dev.ritsem.broker.metadata.link.LinkEvent.LinkDeleted;
 import dev.ritsem.broker.metadata.link.LinkEvent.MirrorCreated;
 import dev.ritsem.broker.metadata.link.LinkEvent.MirrorStopped;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
+import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
 import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.DeleteLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.FollowSource;
@@ -57,6 +58,7 @@ public final class LinkControl implements SubjectControl {
     decisions.on(ChangeLinkState.class, LinkControl::changeState);
     decisions.on(DeleteLink.class, (image, request) -> counted(delete(image, request.name())));
     decisions.on(FollowSource.class, this::follow);
+    decisions.on(CopyAccess.class, (image, request) -> counted(copyAccess(image, request)));
     decisions.on(NoteCaughtUp.class, (image, request) -> counted(caughtUp(image, request)));
     decisions.on(StopMirror.class, (image, request) -> counted(stop(image, request)));
   }
@@ -126,13 +128,15 @@ public final class LinkControl implements SubjectControl {
     return List.of(new LinkDeleted(name));
   }
 
+  private static List<MetadataEvent> copyAccess(ClusterImage image, CopyAccess request) {
+    return LinksImage.of(image).requireFollowing(request.link()).definition().copiesAccess()
+        ? AccessDecisions.of(image, request)
+        : List.of();
+  }
+
   private ControllerResult<List<RefusedTopic>> follow(
       ClusterImage before, FollowSource request, PolicyVerdicts policies) {
-    ClusterLink link = LinksImage.of(before).require(request.link());
-    if (link.state() != LinkState.FOLLOWING) {
-      throw WireException.invalidRequest(
-          "The link %s is paused or promoted.".formatted(link.name()));
-    }
+    ClusterLink link = LinksImage.of(before).requireFollowing(request.link());
     ClusterImage image = before;
     List<MetadataEvent> events = new ArrayList<>();
     List<RefusedTopic> refused = new ArrayList<>();

@@ -1,11 +1,17 @@
 package dev.ritsem.broker.metadata.link;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.metadata.access.AclEvent.AclCreated;
+import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.image.CborFields;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.EventFormat;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
+import dev.ritsem.broker.metadata.quota.QuotaEntity;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A change of links or mirrors. */
 public interface LinkEvent extends MetadataEvent {
@@ -16,7 +22,9 @@ public interface LinkEvent extends MetadataEvent {
           new EventFormat<>("link-deleted-1", LinkDeleted.class),
           new EventFormat<>("mirror-created-1", MirrorCreated.class),
           new EventFormat<>("mirror-caught-up-1", MirrorCaughtUp.class),
-          new EventFormat<>("mirror-stopped-1", MirrorStopped.class));
+          new EventFormat<>("mirror-stopped-1", MirrorStopped.class),
+          new EventFormat<>("access-copied-1", AccessCopied.class),
+          new EventFormat<>("access-released-1", AccessReleased.class));
 
   /** The maximum size of the fields that have a fixed one. */
   int FIELDS_BYTES_MAX = 160;
@@ -92,5 +100,40 @@ public interface LinkEvent extends MetadataEvent {
     public LinksImage applyTo(LinksImage links) {
       return links.changing(topicId, mirror -> mirror.plus(stops));
     }
+  }
+
+  /** A link has created an ACL, or the quotas of an entity: one of the two. */
+  record AccessCopied(String link, @Nullable AclRecord acl, @Nullable QuotaEntity quota)
+      implements LinkEvent {
+    @Override
+    public long storedBytesMax() {
+      return CborFields.bytesMax(link) + bytesMaxOf(acl, quota);
+    }
+
+    @Override
+    public LinksImage applyTo(LinksImage links) {
+      return links.with(links.access().with(this));
+    }
+  }
+
+  /** A link has deleted what it had {@linkplain AccessCopied created}. */
+  record AccessReleased(@Nullable AclRecord acl, @Nullable QuotaEntity quota) implements LinkEvent {
+    @Override
+    public long storedBytesMax() {
+      return bytesMaxOf(acl, quota);
+    }
+
+    @Override
+    public LinksImage applyTo(LinksImage links) {
+      return links.with(links.access().without(this));
+    }
+  }
+
+  private static long bytesMaxOf(@Nullable AclRecord acl, @Nullable QuotaEntity quota) {
+    return FIELDS_BYTES_MAX
+        + (acl == null ? 0 : new AclCreated(acl).storedBytesMax())
+        + (quota == null
+            ? 0
+            : new ClientQuotasChanged(quota, Map.of(), List.of()).storedBytesMax());
   }
 }

@@ -1,7 +1,9 @@
 package dev.ritsem.broker.metadata.link;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.quota.ClientQuota;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
@@ -39,4 +41,18 @@ public sealed interface LinkRequest<R> extends ControllerRequest<R> {
 
   /** From the leader of these partitions. */
   record StopMirror(TopicId mirror, List<MirrorStop> stops) implements LinkRequest<Integer> {}
+
+  /**
+   * Changes ACLs and client quotas as a link's source has. Those that the link has not created stay
+   * as they are.
+   *
+   * @param quotas all values of each entity; none if the source has removed them
+   */
+  record CopyAccess(
+      String link, List<AclRecord> revoked, List<AclRecord> granted, List<ClientQuota> quotas)
+      implements LinkRequest<Integer> {
+    public boolean addsAny() {
+      return !granted.isEmpty() || quotas.stream().anyMatch(one -> !one.values().isEmpty());
+    }
+  }
 }

@@ -16,7 +16,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.internals.CidrUtils;
 
 /** Converts ACLs between Kafka's classes and the cluster's metadata. */
-final class AclBindings {
+public final class AclBindings {
   private AclBindings() {}
 
   static AclBinding binding(AclRecord acl) {
@@ -37,7 +37,7 @@ final class AclBindings {
    *
    * @throws InvalidRequestException as Kafka's controller does
    */
-  static AclRecord newRecord(AclBinding acl) {
+  public static AclRecord newRecord(AclBinding acl) {
     ResourcePattern resource = acl.pattern();
     AccessControlEntry entry = acl.entry();
     check(!resource.resourceType().isUnknown(), "Invalid resourceType UNKNOWN");

@@ -6,6 +6,7 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.admin.LinkBacklog;
 import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.client.admin.LinkDescription.MirrorPartition;
+import dev.ritsem.client.admin.MirrorVerification;
 import dev.ritsem.client.admin.NewLink;
 import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkDefinition;
@@ -57,7 +58,8 @@ public final class ClusterLinks {
             link.topics(),
             link.groups(),
             link.prefix(),
-            link.replicationFactor()));
+            link.replicationFactor(),
+            link.copiesAccess()));
   }
 
   public CompletionStage<Done> setState(String name, LinkState state) {
@@ -100,6 +102,21 @@ public final class ClusterLinks {
                 one.groups(),
                 one.isUnchanged(),
                 one.problems()));
+  }
+
+  public CompletionStage<MirrorVerification> verify(TopicPartition partition, long offset) {
+    RitsemCalls.MirrorPosition at =
+        new RitsemCalls.MirrorPosition(partition.topic(), partition.partition(), offset);
+    return retries
+        .run("Verifying " + partition, () -> call(cluster.any(), RitsemCalls.VERIFY_MIRROR, at))
+        .thenApply(one ->
+            new MirrorVerification(
+                one.nextOffset(),
+                one.differs(),
+                one.mirrorEnd(),
+                one.sourceEnd(),
+                one.equalBatches(),
+                one.compactedBatches()));
   }
 
   private static Responses<Integer, LinkComparison> ofResponsible(
@@ -160,7 +177,7 @@ public final class ClusterLinks {
         entries.stream()
             .max(
                 Comparator.comparing(LinksReport.Entry::state)
-                    .thenComparing(entry -> entry.topics().size()))
+                    .thenComparingInt(entry -> entry.topics().size()))
             .orElseThrow();
     boolean follows = any.state() == LinkState.FOLLOWING;
     Map<TopicPartition, Progress> reported = new HashMap<>();
@@ -190,7 +207,8 @@ public final class ClusterLinks {
             link.topics(),
             link.groups(),
             link.prefix(),
-            link.replicationFactor()),
+            link.replicationFactor(),
+            link.copiesAccess()),
         LinkDescription.State.valueOf(any.state().name()),
         partitions,
         sync.flatMap(one -> duration(one.offsetsAgeMs())),

@@ -7,7 +7,6 @@ import dev.ritsem.client.admin.LinkDescription.MirrorPartition;
 import dev.ritsem.client.internal.admin.ClusterLinks;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,9 +69,7 @@ final class LinkProblems {
     if (link.partitions().stream().anyMatch(one -> one.lagTime().isEmpty())) {
       return Optional.of("has not caught up with its source yet");
     }
-    return link.partitions().stream()
-        .map(one -> one.lagTime().orElseThrow())
-        .max(Comparator.naturalOrder())
+    return MirrorPartition.lagTimeOf(link.partitions())
         .filter(lag -> lag.compareTo(LAG_MAX) > 0)
         .map(lag -> "is %s s behind its source".formatted(lag.toSeconds()));
   }

@@ -2,6 +2,7 @@ package dev.ritsem.node.internal.feature;
 
 import akka.Done;
 import dev.ritsem.base.config.SettingsCatalogue;
+import dev.ritsem.broker.link.LinkMetrics;
 import dev.ritsem.broker.link.LinkSettings;
 import dev.ritsem.broker.link.LinkSources;
 import dev.ritsem.broker.link.RunningLinks;
@@ -68,7 +69,9 @@ public final class LinkFeature implements Feature {
             RitsemCalls.DELETE_LINK, (link, user) -> ask(node, user, new DeleteLink(link.name())))
         .addAsync(RitsemCalls.DESCRIBE_LINKS, (empty, user) -> running.describe())
         .addAsync(RitsemCalls.REPORT_MIRRORS, (empty, user) -> running.describe())
-        .addAsync(RitsemCalls.COMPARE_LINK, (link, user) -> running.compare(link.name()));
+        .addAsync(RitsemCalls.COMPARE_LINK, (link, user) -> running.compare(link.name()))
+        .addAsync(RitsemCalls.VERIFY_MIRROR, (at, user) -> running.verify(at));
+    node.metrics().add(new LinkMetrics(running));
   }
 
   private static CompletionStage<RitsemCalls.Empty> ask(

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       LinkCreateCommand.class,
       LinkStatusCommand.class,
+      LinkVerifyCommand.class,
       LinkChangeCommands.Pause.class,
       LinkChangeCommands.Resume.class,
       LinkSwitchCommand.class,

@@ -64,11 +64,24 @@ final class LinkCreateCommand extends NamedLinkCommand {
           "The replicas of each mirror (default: those of its source, or all brokers if they are fewer).")
   private int replicationFactor;
 
+  @Option(
+      names = "--access",
+      description =
+          "Also copy all ACLs and client quotas. The source's administrators can then grant access to this cluster.")
+  private boolean copiesAccess;
+
   @Override
   protected int run(ClusterSession cluster) {
     NewLink link =
         new NewLink(
-            name(), source.servers, source.profile, topics, groups, prefix, replicationFactor);
+            name(),
+            source.servers,
+            source.profile,
+            topics,
+            groups,
+            prefix,
+            replicationFactor,
+            copiesAccess);
     cluster.request(admin -> admin.createLink(link));
     report(
         "Created link %s. Follow its progress with '%s'.".formatted(name(), command("status")),

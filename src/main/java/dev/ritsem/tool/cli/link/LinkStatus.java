@@ -3,7 +3,6 @@ package dev.ritsem.tool.cli.link;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.client.admin.LinkDescription.MirrorPartition;
-import dev.ritsem.client.admin.NewLink;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClusterSession;
@@ -13,7 +12,6 @@ import dev.ritsem.tool.cli.output.TextTable;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -42,7 +40,7 @@ final class LinkStatus {
   }
 
   static void print(LinkDescription link, PrintWriter out) {
-    out.printf("Link %s from %s is %s.%n", link.link().name(), source(link.link()), state(link));
+    out.printf("Link %s from %s is %s.%n", link.link().name(), link.link().source(), state(link));
     if (link.state() == LinkDescription.State.FOLLOWING) {
       out.println(
           link.offsetsAge()
@@ -58,8 +56,8 @@ final class LinkStatus {
                 List.of(
                     topic,
                     partitions.size(),
-                    lagRecords(partitions),
-                    lagSeconds(partitions),
+                    MirrorPartition.lagRecordsOf(partitions).map(String::valueOf).orElse(UNKNOWN),
+                    MirrorPartition.lagTimeOf(partitions).map(LinkStatus::seconds).orElse(UNKNOWN),
                     partitions.stream().filter(MirrorPartition::isStopped).count())));
     if (!table.isEmpty()) {
       out.println();
@@ -110,28 +108,8 @@ final class LinkStatus {
         : first;
   }
 
-  private static String lagRecords(List<MirrorPartition> partitions) {
-    return partitions.stream().anyMatch(one -> one.lagRecords().isEmpty())
-        ? UNKNOWN
-        : Long.toString(partitions.stream().mapToLong(one -> one.lagRecords().orElseThrow()).sum());
-  }
-
-  private static String lagSeconds(List<MirrorPartition> partitions) {
-    return partitions.stream().anyMatch(one -> one.lagTime().isEmpty())
-        ? UNKNOWN
-        : seconds(
-            partitions.stream()
-                .map(one -> one.lagTime().orElseThrow())
-                .max(Comparator.naturalOrder())
-                .orElseThrow());
-  }
-
   private static String seconds(Duration time) {
     return String.format(Locale.ROOT, "%.1f", time.toMillis() / 1000.0);
-  }
-
-  private static String source(NewLink link) {
-    return link.profile().isEmpty() ? link.bootstrapServers() : "profile " + link.profile();
   }
 
   private static String state(LinkDescription link) {
@@ -141,10 +119,11 @@ final class LinkStatus {
   static JsonObject json(LinkDescription link) {
     return new JsonObject()
         .with("link", link.link().name())
-        .with("source", source(link.link()))
+        .with("source", link.link().source())
         .with("topics", link.link().topics())
         .with("groups", link.link().groups())
         .with("prefix", link.link().prefix())
+        .with("access", link.link().copiesAccess())
         .with("state", state(link))
         .with("offsetsAgeMs", link.offsetsAge().map(Duration::toMillis).orElse(null))
         .with("problems", link.problems())

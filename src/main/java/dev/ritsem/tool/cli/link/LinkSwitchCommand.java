@@ -49,6 +49,12 @@ final class LinkSwitchCommand extends NamedLinkCommand {
   private boolean dryRun;
 
   @Option(
+      names = "--verify",
+      description =
+          "Compare all records with the source before the fence, and the newer ones after it. Do not promote if they differ.")
+  private boolean verifies;
+
+  @Option(
       names = "--wait",
       paramLabel = "SECONDS",
       description = "How long to wait for the source and the copy (default: 120).")
@@ -60,6 +66,8 @@ final class LinkSwitchCommand extends NamedLinkCommand {
       return report("Link %s is promoted already.".formatted(name()), "promoted");
     }
     LinkBacklog before = await(cluster, backlog -> true);
+    LinkVerification verification = new LinkVerification(cluster, name());
+    verify(cluster, verification);
     if (dryRun) {
       return report(
           "The switch is possible. Left to copy: %s in %s."
@@ -75,6 +83,10 @@ final class LinkSwitchCommand extends NamedLinkCommand {
     var _ = await(cluster, backlog -> true);
     AnnouncedWait.pause(PAUSE);
     LinkBacklog last = await(cluster, LinkBacklog::isEmpty);
+    if (verifies) {
+      verify(cluster, verification);
+      requireUnchanged(await(cluster, backlog -> true));
+    }
     cluster.request(admin -> admin.promoteLink(name()));
     return report(
         "Switched link %s. The source no longer changes and has no open transaction, all %s have reached its end offsets, and the offsets of %s are copied. Point the clients at this cluster."
@@ -83,6 +95,23 @@ final class LinkSwitchCommand extends NamedLinkCommand {
                 Plural.of(last.partitions(), "partition"),
                 Plural.of(last.groups(), "group")),
         json(last, "promoted"));
+  }
+
+  private void verify(ClusterSession cluster, LinkVerification verification) {
+    if (verifies) {
+      verification.proceed();
+      verification.differences().forEach(cluster::notice);
+      if (!verification.differences().isEmpty()) {
+        throw notPromoted("it is not known to equal its source");
+      }
+      cluster.notice(verification.summary());
+    }
+  }
+
+  private void requireUnchanged(LinkBacklog backlog) {
+    if (!backlog.isEmpty()) {
+      throw notPromoted(obstacle(backlog));
+    }
   }
 
   private LinkBacklog await(ClusterSession cluster, Predicate<LinkBacklog> isDone) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** The controller's decisions about links. */
 class LinkControlTest {
   private static final LinkDefinition EAST =
-      new LinkDefinition("east", "kafka:9092", "", ".*", ".*", "", 0);
+      new LinkDefinition("east", "kafka:9092", "", ".*", ".*", "", 0, false);
   private static final TopicId SOURCE_ID = new TopicId(7, 7);
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(2);
@@ -45,7 +45,7 @@ class LinkControlTest {
   @Test
   void producerIdsMoveToARandomRangeOnce() {
     long next = ProducerIdsImage.of(cluster.image).next();
-    ask(new CreateLink(new LinkDefinition("west", "", "west", ".*", ".*", "", 0)));
+    ask(new CreateLink(new LinkDefinition("west", "", "west", ".*", ".*", "", 0, false)));
 
     assertThat(next)
         .isBetween(1L << 40, 1L << 53)
@@ -56,7 +56,9 @@ class LinkControlTest {
   void aRepeatedCreationChangesNothingAndAnotherOneIsRefused() {
     assertThat(ask(new CreateLink(EAST))).isZero();
     assertThatThrownBy(() ->
-            ask(new CreateLink(new LinkDefinition("east", "other:9092", "", ".*", ".*", "", 0))))
+            ask(
+                new CreateLink(
+                    new LinkDefinition("east", "other:9092", "", ".*", ".*", "", 0, false))))
         .hasMessageContaining("already exists");
   }
 

@@ -8,6 +8,7 @@ import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
+import dev.ritsem.broker.metadata.quota.QuotaEntities;
 import dev.ritsem.broker.metadata.quota.QuotaKey;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;

@@ -5,6 +5,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.quota.ClientQuota;
 import dev.ritsem.broker.metadata.quota.ClientQuotasImage;
+import dev.ritsem.broker.metadata.quota.QuotaEntities;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
 import dev.ritsem.broker.server.RequestHandler;

@@ -1,17 +1,16 @@
-package dev.ritsem.broker.server.handler.access;
+package dev.ritsem.broker.metadata.quota;
 
-import dev.ritsem.broker.metadata.quota.QuotaEntity;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the entities of client quotas: in Kafka's requests the default has no name. */
-final class QuotaEntities {
+public final class QuotaEntities {
   private QuotaEntities() {}
 
   /** The entity with these names by type, of which none is empty. */
-  static QuotaEntity of(Map<String, @Nullable String> names) {
+  public static QuotaEntity of(Map<String, @Nullable String> names) {
     return new QuotaEntity(
         name(names, ClientQuotaEntity.USER),
         name(names, ClientQuotaEntity.CLIENT_ID),
@@ -24,7 +23,7 @@ final class QuotaEntities {
   }
 
   /** The names of an entity by type. */
-  static Map<String, @Nullable String> names(QuotaEntity entity) {
+  public static Map<String, @Nullable String> names(QuotaEntity entity) {
     Map<String, @Nullable String> names = new LinkedHashMap<>();
     put(names, ClientQuotaEntity.USER, entity.user());
     put(names, ClientQuotaEntity.CLIENT_ID, entity.clientId());

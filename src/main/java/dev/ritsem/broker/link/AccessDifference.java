@@ -1,0 +1,116 @@
+package dev.ritsem.broker.link;
+
+import dev.ritsem.broker.metadata.access.AclEvent.AclCreated;
+import dev.ritsem.broker.metadata.access.AclRecord;
+import dev.ritsem.broker.metadata.access.AclsImage;
+import dev.ritsem.broker.metadata.controller.RequestLimits;
+import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.link.CopiedAccess;
+import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
+import dev.ritsem.broker.metadata.link.LinksImage;
+import dev.ritsem.broker.metadata.quota.ClientQuota;
+import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
+import dev.ritsem.broker.metadata.quota.ClientQuotasImage;
+import dev.ritsem.broker.metadata.quota.QuotaEntity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclPermissionType;
+
+/** How a link must change this cluster's ACLs and client quotas to follow its source. Pure. */
+final class AccessDifference {
+  private static final int CHANGES_PER_REQUEST_MAX = 1_000;
+
+  private final ClusterImage image;
+  private final String link;
+  private final CopiedAccess copied;
+
+  AccessDifference(ClusterImage image, String link) {
+    this.image = image;
+    this.link = link;
+    this.copied = LinksImage.of(image).access();
+  }
+
+  /**
+   * In an order in which nobody has more access than before or afterwards, even if a resource
+   * without ACLs is open to everyone.
+   */
+  List<CopyAccess> ofAcls(SortedSet<AclRecord> source) {
+    return Stream.of(
+            grants(source, AclPermissionType.DENY),
+            grants(source, AclPermissionType.ALLOW),
+            revocations(source, AclPermissionType.ALLOW),
+            revocations(source, AclPermissionType.DENY))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<CopyAccess> grants(SortedSet<AclRecord> source, AclPermissionType type) {
+    return inParts(
+        source.stream()
+            .filter(acl -> acl.permission() == type.code() && !AclsImage.of(image).contains(acl)),
+        acl -> new AclCreated(acl).storedBytesMax(),
+        some -> new CopyAccess(link, List.of(), some, List.of()));
+  }
+
+  List<CopyAccess> revocations(SortedSet<AclRecord> source, AclPermissionType type) {
+    return inParts(
+        copied
+            .by(link)
+            .flatMap(one -> Stream.ofNullable(one.acl()))
+            .filter(acl -> acl.permission() == type.code() && !source.contains(acl)),
+        acl -> new AclCreated(acl).storedBytesMax(),
+        some -> new CopyAccess(link, some, List.of(), List.of()));
+  }
+
+  List<CopyAccess> ofQuotas(SortedMap<QuotaEntity, Map<String, Double>> source) {
+    Stream<QuotaEntity> removed =
+        copied
+            .by(link)
+            .flatMap(one -> Stream.ofNullable(one.quota()))
+            .filter(entity -> !source.containsKey(entity));
+    return inParts(
+        Stream.concat(removed, differing(source).filter(entity -> !isLocal(entity)))
+            .map(entity -> new ClientQuota(entity, source.getOrDefault(entity, Map.of()))),
+        quota ->
+            new ClientQuotasChanged(quota.entity(), quota.values(), List.of()).storedBytesMax(),
+        some -> new CopyAccess(link, List.of(), List.of(), some));
+  }
+
+  /** The entities that have other quotas here, which the link has not set. */
+  List<QuotaEntity> conflicts(SortedMap<QuotaEntity, Map<String, Double>> source) {
+    return differing(source).filter(this::isLocal).toList();
+  }
+
+  private Stream<QuotaEntity> differing(SortedMap<QuotaEntity, Map<String, Double>> source) {
+    return source.keySet().stream()
+        .filter(entity -> !ClientQuotasImage.of(image).of(entity).equals(source.get(entity)));
+  }
+
+  private boolean isLocal(QuotaEntity entity) {
+    return !ClientQuotasImage.of(image).of(entity).isEmpty() && !copied.isBy(link, entity);
+  }
+
+  /** Within the controller's limits for one request. */
+  private static <T> List<CopyAccess> inParts(
+      Stream<T> changes, ToLongFunction<T> bytesOf, Function<List<T>, CopyAccess> request) {
+    List<List<T>> parts = new ArrayList<>();
+    long bytes = 0;
+    for (T change : changes.toList()) {
+      bytes += bytesOf.applyAsLong(change);
+      if (parts.isEmpty()
+          || parts.getLast().size() == CHANGES_PER_REQUEST_MAX
+          || bytes > RequestLimits.TEXT_CHARS_MAX) {
+        parts.add(new ArrayList<>());
+        bytes = bytesOf.applyAsLong(change);
+      }
+      parts.getLast().add(change);
+    }
+    return parts.stream().map(request).toList();
+  }
+}

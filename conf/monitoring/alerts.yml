@@ -141,6 +141,16 @@ groups:
           summary: "{{ $labels.instance }} cannot upload segments to remote storage, so they are accumulating on its disks"
           action: "'ritsem health' shows the cause and the next step"
 
+      - alert: RitsemLinkBehind
+        expr: >
+          max by (link) (ritsem_server_link_maxlagseconds > 60 or ritsem_server_link_problems > 0
+            or ritsem_server_link_partitionswithunknownlag > 0 or ritsem_server_link_paused > 0)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Link {{ $labels.link }} is paused, stuck or behind, so a failover would lose records"
+          action: "'ritsem link status {{ $labels.link }}' shows the lag and the cause"
+
       - alert: RitsemCertificateExpires
         expr: ritsem_network_socketserver_certificateexpiryseconds - time() < 14 * 86400
         labels: { severity: critical }

@@ -113,3 +113,17 @@ tests:
           - { labels: '{alertname="RitsemDiskFull", severity="critical"}', value: 1 }
           - { labels: '{alertname="RitsemNodeDemoted", severity="warning"}', value: 1 }
           - { labels: '{alertname="RitsemShortOfMemory", severity="warning"}', value: 1 }
+
+  - name: a link whose lag is unknown is not quiet
+    interval: 1m
+    input_series:
+      - series: 'ritsem_server_link_maxlagseconds{instance="b", link="east"}'
+        values: 0x30
+      - series: 'ritsem_server_link_partitionswithunknownlag{instance="b", link="east"}'
+        values: 1x30
+      - series: 'ritsem_server_link_maxlagseconds{instance="b", link="west"}'
+        values: 1x30
+    promql_expr_test:
+      - expr: count by (link) (ALERTS{alertname="RitsemLinkBehind", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{link="east"}', value: 1 }]

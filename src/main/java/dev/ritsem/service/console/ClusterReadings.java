@@ -3,6 +3,7 @@ package dev.ritsem.service.console;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpCall;
+import dev.ritsem.client.admin.Health;
 import dev.ritsem.client.internal.diagnostics.ClientTraffic;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
@@ -53,6 +54,7 @@ final class ClusterReadings {
   final Refreshed<LogDirectories> directories;
   final Refreshed<Connectors> connectors;
   final Refreshed<BalanceReport> balancer;
+  final Refreshed<List<Health.Problem>> links;
 
   /** Whether {@link #clients} has rates, which takes two readings. */
   volatile boolean hasClientRates;
@@ -95,6 +97,7 @@ final class ClusterReadings {
             CONSOLES_AGE);
     this.connectors = refreshed(monitor::connectors, LAG_AGE);
     this.balancer = refreshed(monitor::balancerStatus, LAG_AGE);
+    this.links = refreshed(monitor::linkProblems, LAG_AGE);
     this.directories = refreshed(monitor::logDirectories, SIZES_AGE);
   }
 
@@ -106,7 +109,7 @@ final class ClusterReadings {
 
   /** Frees the memory of the values that no page has asked for lately. */
   void releaseStale() {
-    List.of(state, consoles, groups, rates, clients, directories, connectors, balancer)
+    List.of(state, consoles, groups, rates, clients, directories, connectors, balancer, links)
         .forEach(Refreshed::releaseIfStale);
   }
 

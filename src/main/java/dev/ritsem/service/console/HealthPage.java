@@ -52,6 +52,11 @@ final class HealthPage {
           clusterId, HealthRules.with(health, balancer), disks, silent, recordsPerSecond, behind);
     }
 
+    private HealthView plus(List<Health.Problem> problems) {
+      return new HealthView(
+          clusterId, HealthRules.plus(health, problems), disks, silent, recordsPerSecond, behind);
+    }
+
     private HealthView with(Connectors connectors) {
       return new HealthView(
           clusterId, HealthRules.with(health, connectors), disks, silent, recordsPerSecond, behind);
@@ -73,6 +78,9 @@ final class HealthPage {
                     (disks, all) ->
                         health(VisibleParts.of(call, whole), disks, VisibleParts.of(call, all))))
         .thenCombine(connected, HealthView::with)
+        .thenCombine(
+            call.after(ClusterReadings.soon(readings.links, List.of())),
+            (view, problems) -> view.plus(VisibleParts.ofLinks(call, problems)))
         .thenCombine(
             call.after(readings.balancer.get()),
             (view, report) -> view.with(VisibleParts.of(call, report)));

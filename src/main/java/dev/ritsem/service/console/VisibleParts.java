@@ -2,6 +2,7 @@ package dev.ritsem.service.console;
 
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
+import dev.ritsem.client.admin.Health;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
 import dev.ritsem.client.internal.diagnostics.GroupLags;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -111,5 +113,24 @@ final class VisibleParts {
   private static boolean mayDescribeTransaction(HttpCall call, String transactionalId) {
     return call.access()
         .allowsQuietly(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, transactionalId);
+  }
+
+  /** Their texts have the names of topics, and the addresses of the sources. */
+  static List<Health.Problem> ofLinks(HttpCall call, List<Health.Problem> problems) {
+    if (problems.isEmpty()
+        || call.access()
+            .allowsQuietly(
+                AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      return problems;
+    }
+    Health.Problem first = problems.getFirst();
+    return List.of(
+        new Health.Problem(
+            first.severity(),
+            first.kind(),
+            problems.size(),
+            "A link to another cluster is paused, stuck or behind",
+            List.of(),
+            "The details need the DescribeConfigs permission on the cluster"));
   }
 }

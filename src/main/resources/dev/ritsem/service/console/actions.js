@@ -71,7 +71,7 @@ export function useAnswer(path, version) {
     request(path)
       .then(async response => {
         const body = await response.json();
-        set(response.ok ? { data: body } : { error: body.error || body.message });
+        set(response.ok ? { data: body } : { error: body.error || body.message, status: response.status });
       })
       .catch(() => set({ error: 'The node is not responding.' }));
     return () => {

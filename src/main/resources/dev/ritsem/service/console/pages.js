@@ -1,6 +1,21 @@
 // The views. Each function is one, with the data of one path below /api/.
-import { bytes, change, count, duration, html, List, Live, plural, Search, time, Trend, useAddress } from '/parts.js';
-import { WithPermissions } from '/actions.js';
+import {
+  bytes,
+  change,
+  count,
+  duration,
+  html,
+  List,
+  Live,
+  plural,
+  Search,
+  time,
+  Trend,
+  useAddress,
+  useEffect,
+  useState,
+} from '/parts.js';
+import { useAnswer, WithPermissions } from '/actions.js';
 import { GroupActions, Members } from '/group-actions.js';
 import { Produce } from '/record-actions.js';
 import { RecordBrowser } from '/records.js';
@@ -43,10 +58,35 @@ export function HealthPage() {
         <p><b>${group.group}</b>: ${group.verdict}.</p></a>`,
       )}</div>`
     }
+    <${Links} />
     <h2>Nodes</h2>
     <${Nodes} health=${health} disks=${disks} silent=${silent} />
     <h2>Records written per second</h2>
     <${Trend} series="records" value=${recordsPerSecond} format=${count} />`}<//>`;
+}
+
+const LINKS_INTERVAL_MS = 5000;
+
+function Links() {
+  const [version, setVersion] = useState(0);
+  const { data, error, status, isOld } = useAnswer('/api/links', version);
+  useEffect(() => {
+    if (isOld || status === 403 || data?.length === 0) return;
+    const timer = setTimeout(() => setVersion(version + 1), LINKS_INTERVAL_MS);
+    return () => clearTimeout(timer);
+  }, [isOld, version]);
+  if (error) return status !== 403 && html`<p class="muted">Links cannot be listed: ${error}</p>`;
+  const known = (link, value, format) => (link.state === 'promoted' ? '–' : value == null ? 'unknown' : format(value));
+  return (
+    data?.length > 0 &&
+    html`<h2>Links</h2><div class="panel table"><table>
+      <thead><tr><th>Link</th><th class="minor">Source</th><th>State</th><th class="number minor">Partitions</th><th class="number">Lag in records</th><th class="number">Lag in seconds</th></tr></thead>
+      <tbody>${data.map(
+        link => html`<tr key=${link.name}><td>${link.name}${link.problems.map(text => html`<div class="bad">${text}</div>`)}</td>
+        <td class="minor">${link.source}</td><td>${link.state}</td><td class="number minor">${count(link.partitions)}</td>
+        <td class="number">${known(link, link.lagRecords, count)}</td><td class="number">${known(link, link.lagMs, ms => (ms / 1000).toFixed(1))}</td></tr>`,
+      )}</tbody></table></div>`
+  );
 }
 
 const Nodes = ({ health, disks, silent }) => html`
@@ -62,7 +102,9 @@ const problemLink = kind =>
       ? '/groups'
       : /connector/.test(kind)
         ? '/connectors'
-        : '/changes?search=node';
+        : /link/.test(kind)
+          ? '/topics'
+          : '/changes?search=node';
 
 // silence: why nothing is known of its disks
 function Node({ node, silence, disks }) {

@@ -3,6 +3,8 @@ package dev.ritsem.service.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ritsem.client.AdminSettings;
+import dev.ritsem.client.admin.NewLink;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.RitsemCluster;
@@ -92,6 +94,24 @@ class ConsoleBrowserTest {
       cluster.close();
       registry.close();
     }
+  }
+
+  @Test
+  void theHealthPageShowsLinksAndTheirProblems() throws Exception {
+    try (dev.ritsem.client.Admin admin =
+        dev.ritsem.client.Admin.create(
+            AdminSettings.create().withBootstrapServers(cluster.bootstrapServers()))) {
+      admin.createLink(NewLink.fromProfile("east", "absent")).toCompletableFuture().join();
+
+      browser.open(url + "/");
+      browser.awaitText("profile absent");
+      browser.awaitText("Link east has a problem");
+      browser.screenshot(SCREENSHOTS.resolve("links.png"));
+
+      admin.deleteLink("east").toCompletableFuture().join();
+      browser.awaitNoText("east");
+    }
+    assertThat(browser.errors()).isEmpty();
   }
 
   @Test

@@ -190,6 +190,11 @@ class ConsoleFailuresTest {
     paths.add(
         HttpRoute.get("/api/groups/{group}/members", "")
             .live(call -> CompletableFuture.completedFuture(List.of())));
+    paths.add(
+        HttpRoute.get("/api/deleted-topics", "")
+            .option("search", "")
+            .answer(call -> HttpReply.json(Map.of("rows", List.of(), "total", 0))));
+    paths.add(HttpRoute.get("/api/links", "").answer(call -> HttpReply.json(List.of())));
     HttpServer server =
         new HttpServer(
             new HttpAddress("localhost", 0),

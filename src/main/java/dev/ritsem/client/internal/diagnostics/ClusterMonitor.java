@@ -52,7 +52,7 @@ public final class ClusterMonitor {
     return logDirectories(state)
         .thenCombine(groupLags(state), (disks, lags) -> HealthRules.of(state, disks, lags))
         .thenCombine(connectors(state), HealthRules::with)
-        .thenCombine(LinkProblems.read(reader, state), HealthRules::plus)
+        .thenCombine(linkProblems(state), HealthRules::plus)
         .thenCombine(balancerStatus(state), HealthRules::with);
   }
 
@@ -156,6 +156,11 @@ public final class ClusterMonitor {
   /** The connectors and tasks in Kafka Connect's status topic. */
   public CompletionStage<Connectors> connectors(ClusterState state) {
     return connectors.read(state);
+  }
+
+  /** One for each link that is paused, stuck or behind. */
+  public CompletionStage<List<Health.Problem>> linkProblems(ClusterState state) {
+    return LinkProblems.read(reader, state);
   }
 
   /** The balancer's status and the hot partitions. */

@@ -148,7 +148,7 @@ public final class HealthRules {
   }
 
   /** Adds problems, which may change the status and the summary. */
-  static Health plus(Health health, List<Problem> more) {
+  public static Health plus(Health health, List<Problem> more) {
     List<Problem> all = new ArrayList<>(health.problems());
     all.addAll(more);
     all.sort(Comparator.comparing(Problem::severity).reversed());

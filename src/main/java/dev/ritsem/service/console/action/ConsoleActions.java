@@ -120,6 +120,11 @@ public final class ConsoleActions {
                 DeletedTopicRoutes::list),
             actions.read(
                 HttpRoute.get(
+                        "/api/links", "Lists the links, with their lag and their first problems.")
+                    .needs(AclOperation.DESCRIBE_CONFIGS),
+                LinkViews::list),
+            actions.read(
+                HttpRoute.get(
                         "/api/topics/{topic}/deleting-settings",
                         "Checks which config changes could delete records.")
                     .option("set", "A setting as NAME=VALUE; may be repeated.")

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.broker.server.RecordingReporter;
+import dev.ritsem.client.AdminSettings;
+import dev.ritsem.client.admin.NewLink;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.lang.management.ManagementFactory;
@@ -289,11 +291,17 @@ class BrokerMetricsTest {
       }
     }
     assertThat(asked).hasSizeGreaterThan(30);
-    awaitAsserted(() -> {
-      Set<String> served = new HashSet<>(series("/metrics").keySet());
-      served.addAll(series("/metrics/cluster").keySet());
-      assertThat(served).containsAll(asked);
-    });
+    try (var admin =
+        dev.ritsem.client.Admin.create(
+            AdminSettings.create().withBootstrapServers(node.bootstrapServers()))) {
+      admin.createLink(NewLink.fromProfile("east", "absent")).toCompletableFuture().join();
+      awaitAsserted(() -> {
+        Set<String> served = new HashSet<>(series("/metrics").keySet());
+        served.addAll(series("/metrics/cluster").keySet());
+        assertThat(served).containsAll(asked);
+      });
+      admin.deleteLink("east").toCompletableFuture().join();
+    }
   }
 
   /** With 10,000 partitions each series is a megabyte of text. */

@@ -37,7 +37,7 @@ final class AccessDifference {
   }
 
   /**
-   * In an order in which nobody has more access than before or afterwards, even if a resource
+   * In an order in which no user has more access than before or afterwards, even if a resource
    * without ACLs is open to everyone.
    */
   List<CopyAccess> ofAcls(SortedSet<AclRecord> source) {

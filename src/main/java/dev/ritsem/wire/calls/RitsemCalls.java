@@ -69,7 +69,7 @@ public final class RitsemCalls {
   public static final RitsemCall<Empty, DeletedTopicsReport> LIST_DELETED_TOPICS =
       new RitsemCall<>("ListDeletedTopics", 0, DESCRIBE, Empty.class, DeletedTopicsReport.class);
 
-  /** Undeletes a topic. Whoever may delete it may also undo that. */
+  /** Undeletes a topic. It requires the same permission as the deletion. */
   public static final RitsemCall<TopicById, Undeletion> UNDELETE_TOPIC =
       new RitsemCall<>("UndeleteTopic", 0, AclOperation.DELETE, TopicById.class, Undeletion.class);
 

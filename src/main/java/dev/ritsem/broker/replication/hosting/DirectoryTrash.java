@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The replicas of deleted topics in one log directory: on their way into its {@link
  * TrashedPartitions}, there, and on their way out. Files are renamed and removed in the background.
- * Whoever needs a partition's name first {@linkplain #makeWayFor completes} its rename.
- * Thread-safe.
+ * A user of a partition's name first {@linkplain #makeWayFor completes} its rename. Thread-safe.
  */
 final class DirectoryTrash {
   private static final Logger logger = LoggerFactory.getLogger(DirectoryTrash.class);

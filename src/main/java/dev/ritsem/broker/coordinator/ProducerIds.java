@@ -45,6 +45,11 @@ public final class ProducerIds {
     this.lowestUsable = lowestUsable;
   }
 
+  /** The ids below it are refused by topics that a link has copied. */
+  public long lowestUsable() {
+    return lowestUsable.getAsLong();
+  }
+
   /**
    * Returns a new id.
    *

@@ -113,7 +113,7 @@ public final class MetadataSubjects {
     TopicControl topics = new TopicControl(settings, configs.topics(), sources, mutations);
     return new ControllerCore(
         List.of(
-            new ProducerIdControl(),
+            new ProducerIdControl(sources.random()),
             new FeatureControl(),
             new ConfigControl(configs.brokers(), configs.groups()),
             new ScramControl(),

@@ -402,7 +402,7 @@ class RetainedHeapTest {
                 1));
     for (int i = 0; i < 2; i++) {
       transactions.ask((Answer<InitTransactionResult> reply) ->
-          new InitTransaction(group(), TIMEOUT_MS, -1, (short) -1, false, false, 7, reply));
+          new InitTransaction(group(), TIMEOUT_MS, -1, (short) -1, false, false, 7, 0, reply));
       transactions.check("initialized");
     }
     transactions.advance(Duration.ofDays(8));

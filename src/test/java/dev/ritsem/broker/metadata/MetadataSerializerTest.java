@@ -36,6 +36,7 @@ import dev.ritsem.broker.metadata.link.ClusterLink;
 import dev.ritsem.broker.metadata.link.LinkEvent;
 import dev.ritsem.broker.metadata.link.Mirror;
 import dev.ritsem.broker.metadata.link.MirrorStop;
+import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
 import dev.ritsem.broker.metadata.producer.ProducerIdsReserved;
 import dev.ritsem.broker.metadata.quorum.Voter;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
@@ -430,6 +431,13 @@ class MetadataSerializerTest {
     Object read = serializer.fromBinary(serializer.toBinary(image), "image-1");
 
     assertThat(read).isEqualTo(image).isNotEqualTo(IMAGE);
+  }
+
+  @Test
+  void theImageContainsWhereProducerIdsWereCounted() throws Exception {
+    ClusterImage image = IMAGE.with(ProducerIdsImage.PART, new ProducerIdsImage(1L << 45, 3_000));
+
+    assertThat(serializer.fromBinary(serializer.toBinary(image), "image-1")).isEqualTo(image);
   }
 
   @Test

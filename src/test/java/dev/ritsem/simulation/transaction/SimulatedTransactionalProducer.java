@@ -132,6 +132,7 @@ final class SimulatedTransactionalProducer {
                 /* enableTwoPhase= */ false,
                 /* keepPrepared= */ false,
                 environment.freshProducerId(),
+                /* lowestUsableId= */ 0,
                 reply),
         answer -> {
           InitTransactionResult given = answer.response();

@@ -143,6 +143,21 @@ class LinkToolsTest {
   }
 
   @Test
+  void aProducerThatRanHereBeforeTheLinkIsNotTakenForOneOfTheSource() throws Exception {
+    topics(target, "--create", "--topic", "own");
+    try (KafkaProducer<String, String> early = producer(target, Map.of())) {
+      early.send(new ProducerRecord<>("own", "gets the first ID")).get();
+      write(source, "old");
+      create();
+      link("switch", "east");
+
+      early.send(new ProducerRecord<>("orders", 0, null, "new")).get();
+    }
+
+    assertThat(read(target)).containsExactly("0=old", "1=new");
+  }
+
+  @Test
   void aSwitchReplacesTheOffsetsOfAConsumerOfTheMirror() throws Exception {
     write(source, "one");
     write(source, "two");

@@ -80,7 +80,8 @@ final class InitRules {
       return current.initialized(epoch, claimed, timeoutMs(request), nowMs);
     }
     short last = request.isClaimed() ? claimed : TransactionMetadata.NO_EPOCH;
-    if (!current.isEpochExhausted()) {
+    boolean keepsId = request.isClaimed() || current.producerId() >= request.lowestUsableId();
+    if (keepsId && !current.isEpochExhausted()) {
       return current.initialized((short) (epoch + 1), last, timeoutMs(request), nowMs);
     }
     return offered

@@ -24,6 +24,7 @@ import dev.ritsem.broker.coordinator.transaction.record.TransactionMetadata;
  * @param keepPrepared whether to keep an open transaction
  * @param freshProducerId an unused producer id, or -1: see {@link
  *     InitTransactionResult#PRODUCER_ID_NEEDED}
+ * @param lowestUsableId a new producer does not inherit an id below it
  */
 public record InitTransaction(
     String transactionalId,
@@ -33,6 +34,7 @@ public record InitTransaction(
     boolean enableTwoPhase,
     boolean keepPrepared,
     long freshProducerId,
+    long lowestUsableId,
     ResponseCallback<InitTransactionResult> reply)
     implements TransactionRequest {
   /** A client's request, without a new producer id. */
@@ -51,6 +53,7 @@ public record InitTransaction(
         enableTwoPhase,
         keepPrepared,
         TransactionMetadata.NO_PRODUCER_ID,
+        0,
         reply);
   }
 
@@ -59,8 +62,9 @@ public record InitTransaction(
     return producerId != TransactionMetadata.NO_PRODUCER_ID;
   }
 
-  /** Copies the request with a new producer id and another callback. */
-  InitTransaction with(long offeredProducerId, ResponseCallback<InitTransactionResult> otherReply) {
+  /** Copies the request with what the allocator of ids says, and another callback. */
+  InitTransaction with(
+      long offeredProducerId, long lowestId, ResponseCallback<InitTransactionResult> otherReply) {
     return new InitTransaction(
         transactionalId,
         timeoutMs,
@@ -69,6 +73,7 @@ public record InitTransaction(
         enableTwoPhase,
         keepPrepared,
         offeredProducerId,
+        lowestId,
         otherReply);
   }
 }

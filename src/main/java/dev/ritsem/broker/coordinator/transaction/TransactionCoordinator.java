@@ -11,6 +11,7 @@ import dev.ritsem.broker.coordinator.ResponseCallback;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,21 +25,25 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionCoordinator {
   private final Coordinators<TransactionRequest, TransactionStateMachine> coordinators;
   private final Supplier<CompletionStage<Long>> producerIds;
+  private final LongSupplier lowestUsableId;
   private final Clock clock;
   private final PatternThread patterns;
 
   /**
    * @param producerIds allocates an unused producer id; fails with a {@link WireException} if none
    *     is available
+   * @param lowestUsableId see {@link InitTransaction}
    * @param patterns matches the patterns of filters
    */
   public TransactionCoordinator(
       Coordinators<TransactionRequest, TransactionStateMachine> coordinators,
       Supplier<CompletionStage<Long>> producerIds,
+      LongSupplier lowestUsableId,
       Clock clock,
       PatternThread patterns) {
     this.coordinators = coordinators;
     this.producerIds = producerIds;
+    this.lowestUsableId = lowestUsableId;
     this.clock = clock;
     this.patterns = patterns;
   }
@@ -65,6 +70,7 @@ public final class TransactionCoordinator {
     coordinators.tell(
         request.with(
             offeredProducerId,
+            lowestUsableId.getAsLong(),
             offering(
                 reply,
                 InitTransactionResult.PRODUCER_ID_NEEDED,

@@ -8,6 +8,7 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePart;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import dev.ritsem.broker.metadata.link.LinkEvent.AccessCopied;
+import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -107,6 +108,13 @@ public record LinksImage(
       }
     }
     return all;
+  }
+
+  /** Whether a topic was copied from a cluster that may have given this id to another producer. */
+  public static boolean isAmbiguous(ClusterImage image, long producerId, TopicId topic) {
+    return producerId >= 0
+        && producerId < ProducerIdsImage.of(image).lowestUsable()
+        && of(image).mirrors().get(topic) != null;
   }
 
   LinksImage with(ClusterLink link) {

@@ -9,22 +9,31 @@ import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ConfirmVersion;
 import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ReserveProducerIds;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /** The controller's allocation of producer id blocks. */
 public final class ProducerIdControl implements SubjectControl {
+  private final RandomGenerator random;
+
+  public ProducerIdControl(RandomGenerator random) {
+    this.random = random;
+  }
+
   @Override
   public void register(Decisions decisions) {
     decisions.on(
         ReserveProducerIds.class,
-        (image, request) ->
-            new ControllerResult<>(List.of(nextBlock(image)), ProducerIdsImage.of(image).next()));
+        (image, request) -> {
+          ProducerIdsReserved block = nextBlock(image);
+          return new ControllerResult<>(List.of(block), block.firstProducerId());
+        });
     decisions.on(
         ConfirmVersion.class,
         (image, request) -> new ControllerResult<>(List.of(nextBlock(image)), image.version() + 1));
   }
 
-  private static ProducerIdsReserved nextBlock(ClusterImage image) {
-    long first = ProducerIdsImage.of(image).next();
+  private ProducerIdsReserved nextBlock(ClusterImage image) {
+    long first = ProducerIdsImage.of(image).nextBlock(random);
     if (first > Long.MAX_VALUE - ProducerIdRequest.BLOCK_SIZE) {
       throw new WireException(
           ErrorCode.UNKNOWN_SERVER_ERROR,

@@ -20,6 +20,6 @@ public record ProducerIdsReserved(long firstProducerId, int size) implements Met
       throw new IllegalStateException(
           "producer ids from %s are already allocated".formatted(firstProducerId));
     }
-    return image.with(ProducerIdsImage.PART, new ProducerIdsImage(firstProducerId + size));
+    return image.with(ProducerIdsImage.PART, ProducerIdsImage.of(image).after(this));
   }
 }

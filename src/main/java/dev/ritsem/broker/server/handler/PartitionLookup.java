@@ -9,6 +9,7 @@ import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
+import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -76,6 +77,11 @@ public final class PartitionLookup {
         ErrorCode.NOT_LEADER_OR_FOLLOWER,
         "For requests intended only for the leader, this error indicates that the broker is not"
             + " the current leader.");
+  }
+
+  /** See {@link LinksImage#isAmbiguous}. */
+  public boolean isAmbiguous(long producerId, TopicId topic) {
+    return LinksImage.isAmbiguous(images.current(), producerId, topic);
   }
 
   /** The topic with this id, or null. */

@@ -97,7 +97,8 @@ public final class TransactionFeature implements Feature {
         new ProducerIds(
             node.controller(), () -> ProducerIdsImage.of(node.images().current()).lowestUsable());
     TransactionCoordinator transactions =
-        new TransactionCoordinator(runtime, producerIds::next, node.clock(), groups.patterns());
+        new TransactionCoordinator(
+            runtime, producerIds::next, producerIds::lowestUsable, node.clock(), groups.patterns());
     markers.reportTo(transactions);
     CoordinatorLocator locator = node.coordinatorLocator(topic);
     node.handlers().addCoordinators(CoordinatorType.TRANSACTION, locator);

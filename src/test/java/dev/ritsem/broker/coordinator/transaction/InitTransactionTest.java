@@ -36,6 +36,19 @@ class InitTransactionTest {
   }
 
   @Test
+  void aNewProducerDoesNotInheritAnIdThatCopiedTopicsRefuse() {
+    ProducerIdAndEpoch first = id.begun();
+    id.lowestUsableId = FIRST_ID + 1;
+
+    ProducerIdAndEpoch continued = producer(id.init(first).response());
+    ProducerIdAndEpoch restarted = id.begun();
+
+    assertThat(continued.producerId()).isEqualTo(FIRST_ID);
+    assertThat(restarted).isEqualTo(new ProducerIdAndEpoch(FIRST_ID + 1, (short) 0));
+    assertThat(id.add(continued, t(0)).refusal()).isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  }
+
+  @Test
   void eachInitFencesThePreviousProducer() {
     ProducerIdAndEpoch first = id.begun();
     ProducerIdAndEpoch second = id.begun();

@@ -33,6 +33,7 @@ class TransactionCoordinatorTest {
       new TransactionCoordinator(
           new Told(),
           this::nextId,
+          () -> 0,
           new ManualClock(NOW_MS),
           new PatternThread(Runnable::run, () -> 0));
   private List<TransactionListing> listed = List.of();

@@ -37,6 +37,7 @@ final class TransactionDriver {
   /** The markers to send, without cancelled and replaced ones. */
   final List<PendingMarkers> sent = new ArrayList<>();
 
+  long lowestUsableId;
   private long nextProducerId = FIRST_ID;
   private int coordinatorEpoch = 5;
 
@@ -87,12 +88,12 @@ final class TransactionDriver {
   Answer<InitTransactionResult> init(ProducerIdAndEpoch claimed, int timeoutMs) {
     Answer<InitTransactionResult> answer = new Answer<>();
     InitTransaction request = new InitTransaction(ID, timeoutMs, claimed, false, false, answer);
-    driver.tell(request);
+    driver.tell(request.with(TransactionMetadata.NO_PRODUCER_ID, lowestUsableId, answer));
     if (!answer.isOpen()
         && answer.refusal() == null
         && answer.response().equals(InitTransactionResult.PRODUCER_ID_NEEDED)) {
       Answer<InitTransactionResult> second = new Answer<>();
-      driver.tell(request.with(nextProducerId++, second));
+      driver.tell(request.with(nextProducerId++, lowestUsableId, second));
       return second;
     }
     return answer;

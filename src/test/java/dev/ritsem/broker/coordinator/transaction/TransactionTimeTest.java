@@ -87,7 +87,7 @@ class TransactionTimeTest {
     Answer<InitTransactionResult> answer = new Answer<>();
     InitTransaction request =
         new InitTransaction(ID, TIMEOUT_MS, ProducerIdAndEpoch.NONE, true, false, answer);
-    enabled.driver.tell(request.with(FIRST_ID, answer));
+    enabled.driver.tell(request.with(FIRST_ID, 0, answer));
     enabled.add(producer(answer.response()), t(0));
     enabled.driver.advanceMs(100L * SETTINGS.maxTimeoutMs());
     assertThat(enabled.state()).isEqualTo(TransactionState.ONGOING);

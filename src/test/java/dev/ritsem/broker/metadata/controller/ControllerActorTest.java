@@ -82,6 +82,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class ControllerActorTest {
+  /** With a generator that always returns 0. */
+  private static final long FIRST_BLOCK = 1L << 40;
+
   private static final BrokerId NODE = new BrokerId(1);
   private static final long ANSWER_MAX_S = 60;
 
@@ -241,7 +244,7 @@ class ControllerActorTest {
     SubjectControl churn =
         decisions ->
             decisions.on(Slow.class, (image, request) -> new ControllerResult<>(events, 1));
-    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(), churn));
+    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(() -> 0), churn));
     ActorRef<ControllerActor.Command> first =
         spawnIn(deployment(), ClusterFixture.settings(), core, publisher);
     Controller controller = new ControllerProxy(first, actors.system(), publisher);
@@ -272,7 +275,7 @@ class ControllerActorTest {
     }
 
     for (int i = 0; i < 200; i++) {
-      assertThat(answer(blocks.get(i))).isEqualTo(i * 1_000L);
+      assertThat(answer(blocks.get(i))).isEqualTo(answer(blocks.getFirst()) + i * 1_000L);
     }
   }
 
@@ -288,7 +291,8 @@ class ControllerActorTest {
     CompletionStage<Long> report = controller.onBehalfOfNode(NODE).ask(new ReserveProducerIds());
     allSent.complete(1);
 
-    assertThat(List.of(answer(own), answer(report))).allMatch(block -> block <= 3_000);
+    assertThat(List.of(answer(own), answer(report)))
+        .allMatch(block -> block <= FIRST_BLOCK + 3_000);
     List<Long> blocks = new ArrayList<>();
     for (CompletionStage<Long> block : ofClient) {
       blocks.add(answer(block));
@@ -307,7 +311,7 @@ class ControllerActorTest {
     CompletionStage<Long> ofBob = controller.onBehalfOf("bob", "bob").ask(new ReserveProducerIds());
     allSent.complete(1);
 
-    assertThat(answer(ofBob)).isLessThanOrEqualTo(3_000);
+    assertThat(answer(ofBob)).isLessThanOrEqualTo(FIRST_BLOCK + 3_000);
     List<Long> blocks = new ArrayList<>();
     for (CompletionStage<Long> block : ofEve) {
       blocks.add(answer(block));
@@ -418,7 +422,7 @@ class ControllerActorTest {
         decisions ->
             decisions.on(
                 Slow.class, (image, request) -> ControllerResult.unchanged(allSent.join()));
-    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(), slow));
+    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(() -> 0), slow));
     Controller controller =
         new ControllerProxy(
             spawnIn(deployment(), ClusterFixture.settings(), core, publisher),
@@ -464,7 +468,7 @@ class ControllerActorTest {
                     }));
           }
         };
-    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(), periodic));
+    ControllerCore core = new ControllerCore(List.of(new ProducerIdControl(() -> 0), periodic));
     Controller controller =
         new ControllerProxy(
             spawnIn(deployment(), ClusterFixture.settings(), core, publisher),
@@ -606,14 +610,14 @@ class ControllerActorTest {
         spawnIn(
             deployment(),
             ClusterFixture.settings(),
-            new ControllerCore(List.of(new ProducerIdControl(), faulty)),
+            new ControllerCore(List.of(new ProducerIdControl(() -> 0), faulty)),
             publisher);
     Controller controller = new ControllerProxy(actor, actors.system(), publisher);
 
     assertRefused(ErrorCode.UNKNOWN_SERVER_ERROR, controller.ask(new Faulty(false)));
     assertRefused(ErrorCode.UNKNOWN_SERVER_ERROR, controller.ask(new Faulty(true)));
 
-    assertThat(answer(controller.ask(new ReserveProducerIds()))).isZero();
+    assertThat(answer(controller.ask(new ReserveProducerIds()))).isEqualTo(FIRST_BLOCK);
   }
 
   @Test

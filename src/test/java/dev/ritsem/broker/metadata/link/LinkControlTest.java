@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.link.LinkRequest.FollowSource;
 import dev.ritsem.broker.metadata.link.LinkRequest.RefusedTopic;
 import dev.ritsem.broker.metadata.link.LinkRequest.SourceTopic;
 import dev.ritsem.broker.metadata.link.LinkRequest.StopMirror;
+import dev.ritsem.broker.metadata.producer.ProducerIdRequest.ReserveProducerIds;
 import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
 import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.PurgeTopics;
 import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.UndeleteTopic;
@@ -50,6 +51,23 @@ class LinkControlTest {
     assertThat(next)
         .isBetween(1L << 40, 1L << 53)
         .isEqualTo(ProducerIdsImage.of(cluster.image).next());
+  }
+
+  @Test
+  void copiedTopicsRefuseTheIdsThatTheClusterHasCountedFromZero() {
+    ask(new DeleteLink("east"));
+    cluster.image = cluster.image.with(ProducerIdsImage.PART, new ProducerIdsImage(2_000, 0));
+    cluster.created("own", 1, 1);
+    assertThat(ask(new ReserveProducerIds())).isEqualTo(2_000);
+
+    createLink();
+    follow(SOURCE_ID, plain());
+
+    assertThat(ask(new ReserveProducerIds())).isGreaterThanOrEqualTo(1L << 40);
+    assertThat(List.of(-1L, 0L, 2_999L, 3_000L))
+        .filteredOn(id -> LinksImage.isAmbiguous(cluster.image, id, SOURCE_ID))
+        .containsExactly(0L, 2_999L);
+    assertThat(LinksImage.isAmbiguous(cluster.image, 0, cluster.topic("own").id())).isFalse();
   }
 
   @Test

@@ -14,6 +14,7 @@ public final class RecordedTransactions
     return new TransactionCoordinator(
         this,
         () -> CompletableFuture.completedFuture(1_000L),
+        () -> 0,
         SystemClock.INSTANCE,
         new PatternThread(Runnable::run, () -> 0));
   }

@@ -101,6 +101,7 @@ class WriteTxnMarkersSenderTest {
         new TransactionCoordinator(
             new Notified(),
             () -> CompletableFuture.completedFuture(0L),
+            () -> 0,
             SystemClock.INSTANCE,
             new PatternThread(Runnable::run, () -> 0)));
   }

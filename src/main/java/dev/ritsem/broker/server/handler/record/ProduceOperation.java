@@ -104,6 +104,9 @@ final class ProduceOperation {
       EnumSet.of(
           ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.POLICY_VIOLATION);
 
+  private static final String AMBIGUOUS_PRODUCER =
+      "A link has copied this topic from a cluster that may have used the same producer ID. Restart the producer";
+
   private final ProduceRequestData request;
   private final RequestContext context;
   private final Reply reply;
@@ -275,7 +278,9 @@ final class ProduceOperation {
       part.bytes = records.remaining();
       BatchValidator.checkForm(records, context.version());
       RecordBatch batch = RecordBatch.at(records, records.position());
-      if (batch.isTransactional() && batch.hasProducerId()) {
+      if (partitions.isAmbiguous(batch.producerId(), partition.id().topicId())) {
+        part.reject(ErrorCode.POLICY_VIOLATION, AMBIGUOUS_PRODUCER, List.of());
+      } else if (batch.isTransactional() && batch.hasProducerId()) {
         Supplier<ValidatedBatches> validated = later(partition, records, part, round);
         round.transaction.add(
             partition, batch, new InTransaction(partition, batch, validated, part));

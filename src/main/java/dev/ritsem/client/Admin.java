@@ -224,6 +224,20 @@ public final class Admin implements AutoCloseable {
     return links().verify(partition, offset);
   }
 
+  /**
+   * Makes a Ritsem source refuse records and group offsets for the link's topics, as the first step
+   * of a switch. The link needs AlterConfigs on them. {@link #compareLink} shows when the fence is
+   * closed. Call it again if the source has got new topics.
+   */
+  public CompletionStage<Done> fenceLinkSource(String name) {
+    return links().fenceSource(name, /* isFenced= */ true);
+  }
+
+  /** Undoes {@link #fenceLinkSource}, unless the link is promoted. */
+  public CompletionStage<Done> unfenceLinkSource(String name) {
+    return links().fenceSource(name, /* isFenced= */ false);
+  }
+
   /** Stops a link until it is resumed. */
   public CompletionStage<Done> pauseLink(String name) {
     return links().setState(name, LinkState.PAUSED);

@@ -15,6 +15,7 @@ import dev.ritsem.broker.metadata.link.LinkRequest.NoteCaughtUp;
 import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
 import dev.ritsem.wire.calls.LinkComparison;
+import dev.ritsem.wire.calls.LinkComparison.Fence;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinksReport;
 import dev.ritsem.wire.routing.ClusterClient;
@@ -62,6 +63,7 @@ final class LinkSync {
   private final SourceTopics topics;
   private final GroupOffsetCopy groups;
   private final SourceAccess access;
+  private final SourceFence fence;
 
   /** The end of the last round that was requested; never fails. */
   private CompletionStage<?> idle = CompletableFuture.completedFuture(null);
@@ -88,6 +90,7 @@ final class LinkSync {
     this.thread = thread;
     this.source = source;
     this.topics = new SourceTopics(link, node, thread, source);
+    this.fence = new SourceFence(source, thread);
     this.access = new SourceAccess(link.name(), node, thread, source);
     this.groups =
         new GroupOffsetCopy(link, thread, source, new ClusterClient(node.brokers(), node.self()));
@@ -221,19 +224,49 @@ final class LinkSync {
         () -> followTopics(/* readsAllConfigs= */ true).thenComposeAsync(this::compare, thread));
   }
 
+  /** The fence comes first: behind it, a reading without unsettled partitions is final. */
   private CompletionStage<LinkComparison> compare(Followed followed) {
+    return fence
+        .state(partitionsOf(followed).values())
+        .thenComposeAsync(state -> read(followed, state), thread)
+        .thenComposeAsync(
+            found ->
+                MirrorReports.read(link.name(), node)
+                    .thenComposeAsync(reports -> compare(found, reports), thread),
+            thread);
+  }
+
+  /** The source, as a switch needs to know it. */
+  private record SourceState(
+      RestorePoint point, int unsettled, Fence fence, List<String> notices) {}
+
+  private CompletionStage<SourceState> read(Followed followed, Fence state) {
     return take(followed, /* requireStable= */ true)
         .thenComposeAsync(
             reading ->
                 countUnsettled(followed, reading)
-                    .thenComposeAsync(
-                        unsettled ->
-                            MirrorReports.read(link.name(), node)
-                                .thenComposeAsync(
-                                    reports -> compare(reading.point(), unsettled, reports),
-                                    thread),
-                        thread),
+                    .thenApply(
+                        unsettled -> new SourceState(reading.point(), unsettled, state, List.of())),
             thread);
+  }
+
+  /** Sets or lifts the fence of the source's topics that have mirrors. */
+  CompletionStage<Void> fence(boolean isFenced) {
+    return inTurn(() ->
+        topics
+            .follow(/* readsAllConfigs= */ false)
+            .thenComposeAsync(
+                followed -> {
+                  // A promotion makes the fence final.
+                  var _ = LinksImage.of(node.images().current()).requireFollowing(link.name());
+                  return fence.set(
+                      mirrorsOf(followed).keySet().stream()
+                          .map(name -> name.substring(link.prefix().length()))
+                          .sorted()
+                          .toList(),
+                      isFenced);
+                },
+                thread));
   }
 
   /**
@@ -255,8 +288,8 @@ final class LinkSync {
                             .count());
   }
 
-  private CompletionStage<LinkComparison> compare(
-      RestorePoint newest, int unsettled, MirrorReports reports) {
+  private CompletionStage<LinkComparison> compare(SourceState found, MirrorReports reports) {
+    RestorePoint newest = found.point();
     RestorePoint earlier = lastCompared;
     boolean isUnchanged = earlier != null && earlier.hasStateOf(newest);
     // The mirrors cannot have been confirmed since the newest reading yet.
@@ -273,10 +306,12 @@ final class LinkSync {
                     point.ends().size(),
                     behind,
                     reports.lagRecords(point),
-                    unsettled,
+                    found.unsettled(),
                     point.offsets().size(),
                     isUnchanged,
-                    obstacles(point, behind == 0)),
+                    found.fence(),
+                    obstacles(point, behind == 0),
+                    found.notices()),
             thread);
   }
 

@@ -7,7 +7,6 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
-import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinksReport;
 import dev.ritsem.wire.calls.MirrorComparison;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,11 +106,13 @@ final class RunningLink {
         thread);
   }
 
-  CompletionStage<LinkComparison> compare() {
+  /** Fails with NOT_CONTROLLER unless this broker copies the link's topics. */
+  <T> CompletionStage<T> askSync(Function<LinkSync, CompletionStage<T>> request) {
     return CompletableFuture.supplyAsync(
-            () -> Optional.ofNullable(sync).orElseThrow(RunningLinks::notResponsible).compare(),
+            () ->
+                request.apply(Optional.ofNullable(sync).orElseThrow(RunningLinks::notResponsible)),
             thread)
-        .thenCompose(comparison -> comparison);
+        .thenCompose(result -> result);
   }
 
   CompletionStage<MirrorComparison> verify(Mirrored one, int partition, long offset) {

@@ -155,7 +155,18 @@ public final class RunningLinks {
    * @return fails with a {@link WireException}: NOT_CONTROLLER if another broker does that
    */
   public CompletionStage<LinkComparison> compare(String name) {
-    return explained(following(name).compare(), ErrorCode.NOT_CONTROLLER);
+    return explained(following(name).askSync(LinkSync::compare), ErrorCode.NOT_CONTROLLER);
+  }
+
+  /** Sets or lifts the fence at a link's source. Fails like {@link #compare}. */
+  public CompletionStage<Void> fenceSource(String name, boolean isFenced) {
+    return explained(
+        following(name).askSync(sync -> sync.fence(isFenced)), ErrorCode.NOT_CONTROLLER);
+  }
+
+  /** What this broker reports to the links of other clusters. */
+  public RitsemCalls.FencesReport describeFences() {
+    return SourceFence.describe(node.images().current(), node.replicas());
   }
 
   /**

@@ -75,6 +75,11 @@ public final class LogProducers {
     return states.open().has(producerId, producerEpoch);
   }
 
+  /** The same in any epoch. */
+  public boolean hasOpenTransaction(long producerId) {
+    return states.open().has(producerId);
+  }
+
   /** A client's batch was refused for a lack of memory or space. */
   public void refusedEarly(RecordBatch batch) {
     states.refusedEarly(batch);

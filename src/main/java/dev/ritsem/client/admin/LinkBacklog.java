@@ -14,7 +14,9 @@ import java.util.List;
  * @param groups the number of those with offsets for the mirrors
  * @param isUnchanged whether the source has the same end offsets and group offsets as at the
  *     previous reading
- * @param problems what is not copied
+ * @param fence whether the source could accept further records
+ * @param problems what is not copied, and prevents a switch
+ * @param notices what is not copied and may be needed, such as users whose passwords cannot be read
  */
 public record LinkBacklog(
     int partitions,
@@ -23,9 +25,22 @@ public record LinkBacklog(
     int unsettled,
     int groups,
     boolean isUnchanged,
-    List<String> problems) {
+    Fence fence,
+    List<String> problems,
+    List<String> notices) {
   public LinkBacklog {
     problems = List.copyOf(problems);
+    notices = List.copyOf(notices);
+  }
+
+  /** The state of the source's own fence. */
+  public enum Fence {
+    /** The source is Apache Kafka, which has none. */
+    UNSUPPORTED,
+    /** Some partitions accept records. */
+    OPEN,
+    /** The leaders of all partitions had confirmed it before this reading. */
+    CLOSED
   }
 
   /** Whether a promotion loses nothing, provided that the source takes no more writes. */

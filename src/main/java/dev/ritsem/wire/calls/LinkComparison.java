@@ -14,7 +14,9 @@ import java.util.List;
  * @param groups the number of those with offsets for the mirrors
  * @param isUnchanged whether the source has the same end offsets and group offsets as at the last
  *     comparison
- * @param problems what is not copied
+ * @param fence whether the source could accept further records
+ * @param problems what is not copied, and prevents a switch
+ * @param notices what is not copied, and may be needed
  */
 public record LinkComparison(
     int partitions,
@@ -23,4 +25,13 @@ public record LinkComparison(
     int unsettled,
     int groups,
     boolean isUnchanged,
-    List<String> problems) {}
+    Fence fence,
+    List<String> problems,
+    List<String> notices) {
+  /** The state of the source's own fence. */
+  public enum Fence {
+    UNSUPPORTED,
+    OPEN,
+    CLOSED
+  }
+}

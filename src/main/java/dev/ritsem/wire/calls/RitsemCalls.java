@@ -102,6 +102,17 @@ public final class RitsemCalls {
   public static final RitsemCall<LinkName, LinkComparison> COMPARE_LINK =
       new RitsemCall<>("CompareLink", 0, ALTER, LinkName.class, LinkComparison.class);
 
+  /** Sets or lifts the fence at a link's source. The same broker does it. */
+  public static final RitsemCall<FenceChange, Empty> FENCE_SOURCE =
+      new RitsemCall<>("FenceSource", 0, ALTER, FenceChange.class, Empty.class);
+
+  /**
+   * From a link to its source: the partitions that the broker leads, and in which it accepts no
+   * more records.
+   */
+  public static final RitsemCall<Empty, FencesReport> DESCRIBE_FENCES =
+      new RitsemCall<>("DescribeFences", 0, DESCRIBE, Empty.class, FencesReport.class);
+
   /** From a leader to a follower: succeeds if the follower is still in the leader's epoch. */
   public static final RitsemCall<LeaderQuestion, Empty> CONFIRM_LEADER =
       new RitsemCall<>(
@@ -138,6 +149,16 @@ public final class RitsemCalls {
       Objects.requireNonNull(name);
     }
   }
+
+  /** The request of {@link #FENCE_SOURCE}. */
+  public record FenceChange(String name, boolean isFenced) {
+    public FenceChange {
+      Objects.requireNonNull(name);
+    }
+  }
+
+  /** The response of {@link #DESCRIBE_FENCES}. */
+  public record FencesReport(List<TopicPartition> partitions) {}
 
   /** The request of {@link #CHANGE_LINK}. */
   public record LinkChange(String name, LinkState state) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.testing.Patience;
-import dev.ritsem.testkit.StartedNode;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
@@ -13,20 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -39,51 +33,10 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Links between two nodes on the command line, as Kafka's clients see them. */
-@Timeout(120)
-class LinkToolsTest {
-  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-  private static final String[] SMALL = {
-    "offsets.topic.num.partitions=1",
-    "transaction.state.log.num.partitions=1",
-    "ritsem.link.sync.interval.ms=100",
-    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-    "super.users=User:ANONYMOUS"
-  };
-
-  @TempDir private Path directory;
-  private StartedNode source;
-  private StartedNode target;
-
-  @BeforeEach
-  void start() {
-    source = node("source");
-    target = node("target");
-    topics(source, "--create", "--topic", "orders", "--config", "segment.ms=9000000");
-  }
-
-  private StartedNode node(String name) {
-    return StartedNode.with(
-        Stream.concat(
-                Stream.of(SMALL),
-                Stream.of(
-                    "log.dirs=" + directory.resolve(name), "ritsem.link.profiles.dir=" + directory))
-            .toArray(String[]::new));
-  }
-
-  @AfterEach
-  void stop() {
-    StartedNode.closeAll(List.of(target, source));
-  }
-
+/** Copying, switching and promoting. */
+class LinkToolsTest extends LinkedNodes {
   @Test
   void aSwitchKeepsOffsetsIdsTransactionsAndGroups() throws Exception {
     try (KafkaProducer<String, String> producer =
@@ -332,74 +285,5 @@ class LinkToolsTest {
         directory.resolve("east.properties"), "bootstrap.servers=" + source.bootstrapServers());
 
     Patience.awaitAsserted(() -> assertThat(read(target)).containsExactly("0=one"));
-  }
-
-  private ToolRun create() {
-    return link("create", "east", "--from", source.bootstrapServers());
-  }
-
-  private ToolRun link(String... arguments) {
-    return ToolRun.of(
-        Stream.of(
-                List.of("link"),
-                List.of(arguments),
-                List.of("--bootstrap-server", target.bootstrapServers()))
-            .flatMap(List::stream)
-            .toArray(String[]::new));
-  }
-
-  private static ToolRun topics(StartedNode node, String... options) {
-    return ToolRun.at(node.bootstrapServers(), "", "topics", options);
-  }
-
-  private static Admin admin(StartedNode node) {
-    return Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));
-  }
-
-  private static KafkaProducer<String, String> producer(
-      StartedNode node, Map<String, Object> more) {
-    Map<String, Object> properties = new HashMap<>(more);
-    properties.put("bootstrap.servers", node.bootstrapServers());
-    return new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer());
-  }
-
-  private static KafkaProducer<String, String> send(
-      KafkaProducer<String, String> producer, String value) throws Exception {
-    producer.beginTransaction();
-    producer.send(new ProducerRecord<>("orders", 0, null, value)).get();
-    return producer;
-  }
-
-  private static void write(StartedNode node, String value) throws Exception {
-    try (KafkaProducer<String, String> producer = producer(node, Map.of())) {
-      producer.send(new ProducerRecord<>("orders", 0, null, value)).get();
-    }
-  }
-
-  /** The committed records, each with its offset. */
-  private static List<String> read(StartedNode node) {
-    List<String> records = new ArrayList<>();
-    Map<String, Object> properties =
-        Map.of(
-            "bootstrap.servers",
-            node.bootstrapServers(),
-            "isolation.level",
-            "read_committed",
-            "fetch.max.wait.ms",
-            "50",
-            "allow.auto.create.topics",
-            "false");
-    try (KafkaConsumer<String, String> consumer =
-        new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer())) {
-      consumer.assign(List.of(ORDERS));
-      consumer.seekToBeginning(List.of(ORDERS));
-      long end = Objects.requireNonNull(consumer.endOffsets(List.of(ORDERS)).get(ORDERS));
-      while (consumer.position(ORDERS) < end) {
-        consumer
-            .poll(Duration.ofMillis(100))
-            .forEach(record -> records.add(record.offset() + "=" + record.value()));
-      }
-    }
-    return records;
   }
 }

@@ -217,6 +217,11 @@ public final class LogConfig {
     return !value(TopicSettings.MIRROR_LINK).isEmpty();
   }
 
+  /** Whether the topic takes no more records, because its service moves to a mirror. */
+  public boolean isFenced() {
+    return value(TopicSettings.FENCED);
+  }
+
   /** Whether old segments are deleted. */
   public boolean deletes() {
     return cleanupPolicy().contains("delete");

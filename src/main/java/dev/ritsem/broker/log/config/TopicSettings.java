@@ -4,6 +4,7 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.config.Setting;
 import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.calls.LinkConfigs;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -232,9 +233,16 @@ public final class TopicSettings {
 
   /** A setting of Ritsem only. */
   public static final TopicSetting<String> MIRROR_LINK =
-      TopicSetting.of(Setting.ofString("ritsem.mirror.link"), "")
+      TopicSetting.of(Setting.ofString(LinkConfigs.LINK), "")
           .documentation(
               "The link that copies this topic from another cluster. Clients cannot write to such a topic, and cannot change this setting. Only Ritsem has it.")
+          .build();
+
+  /** A setting of Ritsem only. */
+  public static final TopicSetting<Boolean> FENCED =
+      TopicSetting.of(Setting.ofBoolean(LinkConfigs.FENCED), false)
+          .documentation(
+              "Whether the topic refuses new records and group offsets. 'ritsem link switch' sets it at the source, and 'ritsem link reverse' removes it. Only Ritsem has this setting.")
           .build();
 
   /** A setting of Ritsem only. */
@@ -316,6 +324,7 @@ public final class TopicSettings {
           DELAYED_DELIVERY,
           DELETION_PROTECTION,
           ERASURE_LAG_MS,
+          FENCED,
           FLUSH_BEFORE_ACK,
           KEY_INDEX,
           KEY_SCHEMA_VALIDATION,

@@ -17,6 +17,11 @@ public final class OpenTransactions {
     return epoch != null && epoch == producerEpoch;
   }
 
+  /** Whether a producer has an open transaction, in any epoch. */
+  public boolean has(long producerId) {
+    return epochs.containsKey(producerId);
+  }
+
   void opened(long producerId, short producerEpoch) {
     epochs.put(producerId, producerEpoch);
   }

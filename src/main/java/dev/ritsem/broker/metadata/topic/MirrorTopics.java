@@ -17,6 +17,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionChange;
 import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.wire.calls.LinkConfigs;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,12 +42,13 @@ public final class MirrorTopics {
   public static final int SOURCE_EPOCH_MAX = 1 << 30;
 
   private static final int EPOCH_MARGIN = 65_536;
-  private static final String LINK = TopicSettings.MIRROR_LINK.name();
+  private static final String LINK = LinkConfigs.LINK;
 
   /** The beginnings of the configs that depend on a cluster's brokers, storage or tools. */
   private static final List<String> LOCAL_CONFIGS =
       List.of(
           LINK,
+          LinkConfigs.FENCED,
           TopicSettings.MANAGED_BY.name(),
           TopicSettings.MIN_INSYNC_RACKS.name(),
           "remote.",

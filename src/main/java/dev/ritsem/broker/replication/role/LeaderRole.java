@@ -65,6 +65,7 @@ public final class LeaderRole implements ReplicaRole {
   private final boolean isMirror;
 
   private LogConfig config;
+  private WriteBarrier barrier;
 
   /**
    * Whether appends wait for a flush. When {@code flush.messages} is reached, Kafka flushes within
@@ -153,6 +154,7 @@ public final class LeaderRole implements ReplicaRole {
     this.candidates = node.candidates().limitedTo(owner::mayRejoin);
     this.config = config;
     this.isMirror = config.isMirror();
+    this.barrier = WriteBarrier.of(isMirror, config);
     this.awaitsFlush = tooManyUnflushed();
     long highWatermark = log.view().highWatermark();
     long logEnd = log.view().logEndOffset();
@@ -241,17 +243,13 @@ public final class LeaderRole implements ReplicaRole {
   /** Appends, and answers now or later. */
   public void append(AppendRequest request, Consumer<AppendResult> listener) {
     RecordBatch first = request.firstBatch();
-    ErrorCode admitted = admits(request);
-    if (admitted == ErrorCode.POLICY_VIOLATION && first.isControl()) {
-      // The transaction cannot have records in a mirror, and must be able to end.
-      acknowledge(
-          listener,
-          AppendResult.stored(
-              AppendResult.NO_OFFSET,
-              LogAppend.NO_LOG_APPEND_TIME,
-              log.logStartOffset(),
-              core.leaderEpoch().value()));
+    ErrorCode admitted = leads(request);
+    if (admitted == ErrorCode.NONE && barrier.stops(first, log)) {
+      answerAtBarrier(request, listener);
       return;
+    }
+    if (admitted == ErrorCode.NONE) {
+      admitted = core.admits(request.wantsAllReplicas());
     }
     if (admitted != ErrorCode.NONE) {
       refuse(first, listener, admitted, refusal(admitted));
@@ -439,14 +437,29 @@ public final class LeaderRole implements ReplicaRole {
     }
   }
 
-  private ErrorCode admits(AppendRequest request) {
+  private ErrorCode leads(AppendRequest request) {
     if (!node.lease().held()) {
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
-    if (!request.isExpectedUnder(core.leaderEpoch().value())) {
-      return ErrorCode.FENCED_LEADER_EPOCH;
+    return request.isExpectedUnder(core.leaderEpoch().value())
+        ? ErrorCode.NONE
+        : ErrorCode.FENCED_LEADER_EPOCH;
+  }
+
+  private void answerAtBarrier(AppendRequest request, Consumer<AppendResult> listener) {
+    ErrorCode error = barrier.responseTo(request.firstBatch(), log.view());
+    if (error != ErrorCode.NONE) {
+      refuse(request.firstBatch(), listener, error, barrier.message());
+      return;
     }
-    return isMirror ? ErrorCode.POLICY_VIOLATION : core.admits(request.wantsAllReplicas());
+    guards.appended(request);
+    acknowledge(
+        listener,
+        AppendResult.stored(
+            AppendResult.NO_OFFSET,
+            LogAppend.NO_LOG_APPEND_TIME,
+            log.logStartOffset(),
+            core.leaderEpoch().value()));
   }
 
   /** Answers an append that was not stored, and remembers that for the batches behind it. */
@@ -485,7 +498,7 @@ public final class LeaderRole implements ReplicaRole {
   private String refusal(ErrorCode error) {
     return switch (error) {
       case NOT_LEADER_OR_FOLLOWER -> "This broker cannot confirm that it is still the leader";
-      case POLICY_VIOLATION -> "The topic is a read-only mirror until its link is promoted";
+
       case FENCED_LEADER_EPOCH -> "The leader epoch is " + core.leaderEpoch().value();
       case NOT_ENOUGH_REPLICAS ->
           core.lacksReplicas()
@@ -518,7 +531,7 @@ public final class LeaderRole implements ReplicaRole {
    */
   public long deleteRecordsBefore(long beforeOffset) {
     if (isMirror) {
-      throw new WireException(ErrorCode.POLICY_VIOLATION, refusal(ErrorCode.POLICY_VIOLATION));
+      throw new WireException(ErrorCode.POLICY_VIOLATION, barrier.message());
     }
     if (!config.deletes()) {
       throw new WireException(
@@ -734,6 +747,7 @@ public final class LeaderRole implements ReplicaRole {
   @Override
   public void reconfigure(LogConfig next) {
     config = next;
+    barrier = WriteBarrier.of(isMirror, next);
     long before = core.highWatermark();
     core.minInSyncReplicas(next.minInsyncReplicas());
     progressed(before);

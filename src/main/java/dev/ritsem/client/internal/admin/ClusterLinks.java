@@ -8,7 +8,6 @@ import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.client.admin.LinkDescription.MirrorPartition;
 import dev.ritsem.client.admin.MirrorVerification;
 import dev.ritsem.client.admin.NewLink;
-import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.LinksReport;
@@ -85,14 +84,22 @@ public final class ClusterLinks {
   }
 
   /** Not retried: an unreachable source is a result that the caller must see. */
-  public CompletionStage<LinkBacklog> compare(String name) {
+  private <Q, R> CompletionStage<R> atResponsible(String name, RitsemCall<Q, R> call, Q request) {
     return retries
         .run(
             "Finding the broker of link " + name,
-            () ->
-                atEach(RitsemCalls.COMPARE_LINK, new RitsemCalls.LinkName(name))
-                    .thenApply(ClusterLinks::ofResponsible))
-        .thenApply(found -> found.all().values().iterator().next())
+            () -> atEach(call, request).thenApply(ClusterLinks::ofResponsible))
+        .thenApply(found -> found.all().values().iterator().next());
+  }
+
+  public CompletionStage<Done> fenceSource(String name, boolean isFenced) {
+    return atResponsible(
+            name, RitsemCalls.FENCE_SOURCE, new RitsemCalls.FenceChange(name, isFenced))
+        .thenApply(done -> Done.getInstance());
+  }
+
+  public CompletionStage<LinkBacklog> compare(String name) {
+    return atResponsible(name, RitsemCalls.COMPARE_LINK, new RitsemCalls.LinkName(name))
         .thenApply(one ->
             new LinkBacklog(
                 one.partitions(),
@@ -101,7 +108,9 @@ public final class ClusterLinks {
                 one.unsettled(),
                 one.groups(),
                 one.isUnchanged(),
-                one.problems()));
+                LinkBacklog.Fence.valueOf(one.fence().name()),
+                one.problems(),
+                one.notices()));
   }
 
   public CompletionStage<MirrorVerification> verify(TopicPartition partition, long offset) {
@@ -119,12 +128,11 @@ public final class ClusterLinks {
                 one.compactedBatches()));
   }
 
-  private static Responses<Integer, LinkComparison> ofResponsible(
-      Responses<Integer, LinkComparison> all) {
+  private static <R> Responses<Integer, R> ofResponsible(Responses<Integer, R> all) {
     if (!all.values().isEmpty()) {
       return new Responses<>(all.values(), Map.of());
     }
-    Responses<Integer, LinkComparison> others = all.without(NotControllerException.class);
+    Responses<Integer, R> others = all.without(NotControllerException.class);
     if (others.failures().isEmpty()) {
       throw new NotControllerException("No broker has begun to copy the link's topics");
     }

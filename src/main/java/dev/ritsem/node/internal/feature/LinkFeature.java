@@ -70,6 +70,13 @@ public final class LinkFeature implements Feature {
         .addAsync(RitsemCalls.DESCRIBE_LINKS, (empty, user) -> running.describe())
         .addAsync(RitsemCalls.REPORT_MIRRORS, (empty, user) -> running.describe())
         .addAsync(RitsemCalls.COMPARE_LINK, (link, user) -> running.compare(link.name()))
+        .addAsync(
+            RitsemCalls.FENCE_SOURCE,
+            (change, user) ->
+                running
+                    .fenceSource(change.name(), change.isFenced())
+                    .thenApply(done -> new RitsemCalls.Empty()))
+        .add(RitsemCalls.DESCRIBE_FENCES, empty -> running.describeFences())
         .addAsync(RitsemCalls.VERIFY_MIRROR, (at, user) -> running.verify(at));
     node.metrics().add(new LinkMetrics(running));
   }

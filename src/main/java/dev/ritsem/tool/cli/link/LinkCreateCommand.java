@@ -89,6 +89,7 @@ final class LinkCreateCommand extends NamedLinkCommand {
     try {
       LinkBacklog backlog = cluster.request(admin -> admin.compareLink(name()));
       backlog.problems().forEach(cluster::notice);
+      backlog.notices().forEach(cluster::notice);
       if (backlog.partitions() == 0 && backlog.problems().isEmpty()) {
         cluster.notice(
             "The source has no topic that matches '%s' and that the link may describe."

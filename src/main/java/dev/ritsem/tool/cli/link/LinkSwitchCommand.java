@@ -1,6 +1,7 @@
 package dev.ritsem.tool.cli.link;
 
 import dev.ritsem.client.admin.LinkBacklog;
+import dev.ritsem.client.admin.LinkBacklog.Fence;
 import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Predicate;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Option;
     description = {
       "Move the service to this cluster without losing a record.",
       "Waits until the source no longer changes and everything is copied, and then promotes the link.",
-      "The command cannot keep clients from writing to the source again: stop them first, or pass --fence."
+      "A Ritsem source is fenced first. Apache Kafka cannot be: stop its clients, or pass --fence."
     },
     footer = {
       "",
@@ -36,17 +38,25 @@ final class LinkSwitchCommand extends NamedLinkCommand {
   /** Between two readings of the source. Writes that were in flight at the fence end meanwhile. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
+  /** Behind the source's own fence, nothing is in flight. */
+  private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
+
   @Option(
       names = "--fence",
       paramLabel = "PROGRAM",
       description =
-          "A program that cuts the source off from its clients, but not from the link. It must exit with 0.")
+          "A program that cuts the source off from its clients, but not from the link. It must exit with 0. It replaces the fence of a Ritsem source.")
   private @Nullable Path fence;
 
   @Option(
       names = "--dry-run",
       description = "Show what is left to copy. Do not fence and do not promote.")
   private boolean dryRun;
+
+  @Option(
+      names = "--cancel",
+      description = "Only lift the fence that an interrupted switch has left at a Ritsem source.")
+  private boolean cancels;
 
   @Option(
       names = "--verify",
@@ -62,39 +72,93 @@ final class LinkSwitchCommand extends NamedLinkCommand {
 
   @Override
   protected int run(ClusterSession cluster) {
-    if (LinkStatus.require(cluster, name()).state() == LinkDescription.State.PROMOTED) {
+    LinkDescription link = LinkStatus.require(cluster, name());
+    if (link.state() == LinkDescription.State.PROMOTED) {
       return report("Link %s is promoted already.".formatted(name()), "promoted");
     }
-    LinkBacklog before = await(cluster, backlog -> true);
+    if (cancels) {
+      cluster.request(admin -> admin.unfenceLinkSource(name()));
+      return report("The source of link %s is not fenced.".formatted(name()), "cancelled");
+    }
+    LinkBacklog before = await(cluster, PAUSE, backlog -> true);
+    before.notices().forEach(cluster::notice);
     LinkVerification verification = new LinkVerification(cluster, name());
     verify(cluster, verification);
+    // A link with a prefix is a rehearsal, which must not stop production.
+    boolean fencesSource =
+        fence == null && before.fence() != Fence.UNSUPPORTED && link.link().prefix().isEmpty();
     if (dryRun) {
       return report(
-          "The switch is possible. Left to copy: %s in %s."
+          "The switch is possible%s. Left to copy: %s in %s."
               .formatted(
+                  fencesSource ? ", and will fence the source" : "",
                   Plural.of(before.lagRecords(), "offset"),
                   Plural.of(before.partitions(), "partition")),
           json(before, "possible"));
     }
+    LinkBacklog last =
+        fencesSource ? drainBehindFence(cluster, verification) : drain(cluster, verification);
+    cluster.request(admin -> admin.promoteLink(name()));
+    return report(
+        "Switched link %s. The source %s and has no open transaction, all %s have reached its end offsets, and the offsets of %s are copied. Point the clients at this cluster."
+            .formatted(
+                name(),
+                fencesSource ? "is fenced" : "no longer changes",
+                Plural.of(last.partitions(), "partition"),
+                Plural.of(last.groups(), "group")),
+        json(last, "promoted"));
+  }
+
+  private LinkBacklog drain(ClusterSession cluster, LinkVerification verification) {
     if (fence != null) {
       runFence(fence);
     }
     // Both equal readings must follow the fence.
-    var _ = await(cluster, backlog -> true);
+    var _ = await(cluster, PAUSE, backlog -> true);
     AnnouncedWait.pause(PAUSE);
-    LinkBacklog last = await(cluster, LinkBacklog::isEmpty);
+    return verified(cluster, verification, await(cluster, PAUSE, LinkBacklog::isEmpty));
+  }
+
+  /** Lifts the fence if it gives up. */
+  private LinkBacklog drainBehindFence(ClusterSession cluster, LinkVerification verification) {
+    cluster.notice(
+        "Fencing the source. If this command is interrupted, repeat it or run '%s --cancel'."
+            .formatted(command("switch")));
+    try {
+      cluster.request(admin -> admin.fenceLinkSource(name()));
+      return verified(
+          cluster, verification, await(cluster, SHORT_PAUSE, backlog -> isFinal(cluster, backlog)));
+    } catch (ToolException | KafkaException e) {
+      liftFence(cluster);
+      throw e;
+    }
+  }
+
+  /** The source may have got a topic since the fence. */
+  private boolean isFinal(ClusterSession cluster, LinkBacklog backlog) {
+    if (backlog.fence() == Fence.OPEN && backlog.partitions() > 0) {
+      cluster.request(admin -> admin.fenceLinkSource(name()));
+      return false;
+    }
+    return backlog.isEmpty();
+  }
+
+  private void liftFence(ClusterSession cluster) {
+    try {
+      cluster.request(admin -> admin.unfenceLinkSource(name()));
+      cluster.notice("The fence is lifted.");
+    } catch (ToolException | KafkaException e) {
+      cluster.notice("The source may still be fenced: %s".formatted(e.getMessage()));
+    }
+  }
+
+  private LinkBacklog verified(
+      ClusterSession cluster, LinkVerification verification, LinkBacklog last) {
     if (verifies) {
       verify(cluster, verification);
-      requireUnchanged(await(cluster, backlog -> true));
+      requireUnchanged(await(cluster, PAUSE, backlog -> true));
     }
-    cluster.request(admin -> admin.promoteLink(name()));
-    return report(
-        "Switched link %s. The source no longer changes and has no open transaction, all %s have reached its end offsets, and the offsets of %s are copied. Point the clients at this cluster."
-            .formatted(
-                name(),
-                Plural.of(last.partitions(), "partition"),
-                Plural.of(last.groups(), "group")),
-        json(last, "promoted"));
+    return last;
   }
 
   private void verify(ClusterSession cluster, LinkVerification verification) {
@@ -114,8 +178,9 @@ final class LinkSwitchCommand extends NamedLinkCommand {
     }
   }
 
-  private LinkBacklog await(ClusterSession cluster, Predicate<LinkBacklog> isDone) {
+  private LinkBacklog await(ClusterSession cluster, Duration pause, Predicate<LinkBacklog> isDone) {
     long endNanos = System.nanoTime() + Duration.ofSeconds(waitSeconds).toNanos();
+    long noticeNanos = System.nanoTime() + PAUSE.toNanos();
     String shown = "";
     while (true) {
       String obstacle;
@@ -135,17 +200,21 @@ final class LinkSwitchCommand extends NamedLinkCommand {
       if (System.nanoTime() - endNanos > 0) {
         throw notPromoted(obstacle);
       }
-      if (!obstacle.equals(shown)) {
+      if (!obstacle.equals(shown) && System.nanoTime() - noticeNanos > 0) {
         cluster.notice("Waiting, because %s.".formatted(obstacle));
         shown = obstacle;
+        noticeNanos = System.nanoTime() + PAUSE.toNanos();
       }
-      AnnouncedWait.pause(PAUSE);
+      AnnouncedWait.pause(pause);
     }
   }
 
   private static String obstacle(LinkBacklog backlog) {
     if (!backlog.isUnchanged()) {
       return "clients still write to the source, or commit offsets there";
+    }
+    if (backlog.isEmpty()) {
+      return "the source's leaders have not confirmed the fence";
     }
     return backlog.unsettled() > 0
         ? "the source has open transactions or unreplicated records"

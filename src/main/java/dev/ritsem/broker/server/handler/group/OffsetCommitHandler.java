@@ -74,7 +74,10 @@ public final class OffsetCommitHandler implements RequestHandler<OffsetCommitReq
     Commit(OffsetCommitRequestData request, RequestContext context, ImagePublisher images) {
       offsets =
           new OffsetsToCommit(
-              images, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, context.access());
+              images,
+              context.version() >= FIRST_VERSION_WITH_TOPIC_IDS,
+              ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+              context.access());
       request.topics().forEach(this::add);
     }
 

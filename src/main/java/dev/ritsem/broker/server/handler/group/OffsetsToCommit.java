@@ -2,6 +2,7 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.group.offset.CommitOffsets;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -24,6 +25,7 @@ final class OffsetsToCommit {
   private final ImagePublisher images;
 
   private final boolean byId;
+  private final ErrorCode behindFence;
   private final TopicPermissions permissions;
   private final List<CommitOffsets.Partition> partitions = new ArrayList<>();
 
@@ -38,8 +40,11 @@ final class OffsetsToCommit {
 
   /**
    * @param byId whether the request has topic ids instead of names
+   * @param behindFence the error for a topic whose service moves to another cluster
    */
-  OffsetsToCommit(ImagePublisher images, boolean byId, RequestAccess access) {
+  OffsetsToCommit(
+      ImagePublisher images, boolean byId, ErrorCode behindFence, RequestAccess access) {
+    this.behindFence = behindFence;
     this.images = images;
     this.permissions = new TopicPermissions(access, AclOperation.READ);
     this.byId = byId;
@@ -75,6 +80,8 @@ final class OffsetsToCommit {
         place.setErrorCode(missing.code());
       } else if (found.partition(partition) == null) {
         place.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+      } else if (found.own(TopicSettings.FENCED)) {
+        place.setErrorCode(behindFence.code());
       } else {
         places.add(place);
         partitions.add(

@@ -189,7 +189,11 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
       this.request = request;
       this.version = context.version();
       this.offsets =
-          new OffsetsToCommit(images, version >= FIRST_VERSION_WITH_TOPIC_IDS, context.access());
+          new OffsetsToCommit(
+              images,
+              version >= FIRST_VERSION_WITH_TOPIC_IDS,
+              groupClientError(ErrorCode.TRANSACTION_ABORTABLE, version),
+              context.access());
       request.topics().forEach(this::add);
     }
 

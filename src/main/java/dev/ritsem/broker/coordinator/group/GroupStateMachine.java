@@ -157,6 +157,9 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
     if (present instanceof AdditionalProtocol type && !isOfFormerMember) {
       type.giveWay(request, output);
     }
+    if (request instanceof ConsumerHeartbeat heartbeat && present == null) {
+      simple.checkHeartbeat(heartbeat.memberId(), heartbeat.memberEpoch());
+    }
     if (request instanceof ConsumerHeartbeat || request instanceof DescribeConsumerGroup) {
       consumer.handle(request, nowMs, output);
     } else if (request instanceof JoinGroup

@@ -30,15 +30,31 @@ public final class SimpleGroup implements CommitValidator {
       return PartitionCommitValidator.OPEN;
     }
     if (!offsets.isEmpty()) {
-      throw new WireException(
-          ErrorCode.UNKNOWN_MEMBER_ID,
-          "Member %s is not a member of group %s.".formatted(committer.memberId(), groupId));
+      throw unknownMember(committer.memberId());
     }
     if (!committer.knowsEpochs()) {
       throw new WireException(
           ErrorCode.ILLEGAL_GENERATION, "Group %s not found.".formatted(groupId));
     }
     throw notFound();
+  }
+
+  /**
+   * A member whose group has only offsets has come from the source of a link. Kafka's
+   * GROUP_ID_NOT_FOUND would end it for good.
+   *
+   * @throws WireException UNKNOWN_MEMBER_ID, which makes it join again
+   */
+  public void checkHeartbeat(String memberId, int memberEpoch) {
+    if (memberEpoch > 0 && !offsets.isEmpty()) {
+      throw unknownMember(memberId);
+    }
+  }
+
+  private WireException unknownMember(String memberId) {
+    return new WireException(
+        ErrorCode.UNKNOWN_MEMBER_ID,
+        "Member %s is not a member of group %s.".formatted(memberId, groupId));
   }
 
   @Override

@@ -193,7 +193,17 @@ public final class Admin implements AutoCloseable {
    * cluster, and fails on Apache Kafka.
    */
   public CompletionStage<Done> createLink(NewLink link) {
-    return links().create(link);
+    return links().create(link, /* reverses= */ false);
+  }
+
+  /**
+   * Makes this cluster the standby of one that has copied it and was promoted. It is like {@link
+   * #createLink}, but this cluster's topics become the mirrors of their copies, and keep their
+   * records. A partition with records that its copy lacks stops. A promoted link with the same name
+   * is replaced.
+   */
+  public CompletionStage<Done> reverseLink(NewLink link) {
+    return links().create(link, /* reverses= */ true);
   }
 
   /**

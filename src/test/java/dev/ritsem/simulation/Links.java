@@ -57,7 +57,7 @@ final class Links extends ClusterMutation {
   private static final String PREFIX = "copy-";
   private static final LinkDefinition LINK =
       new LinkDefinition(
-          "self", "localhost:9092", "", ClusterScenario.TOPIC, ".*", PREFIX, 3, false);
+          "self", "localhost:9092", "", ClusterScenario.TOPIC, ".*", PREFIX, 3, false, false);
   private static final BrokerId ANY = new BrokerId(Integer.MAX_VALUE);
   private static final int STEP_MS = 150;
   private static final int ONE_IN_UNCLEAN = 5;

@@ -15,7 +15,9 @@ import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.broker.metadata.topic.MirrorTopics.Shape;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.wire.calls.LinkConfigs;
 import dev.ritsem.wire.calls.LinkDefinition;
+import dev.ritsem.wire.calls.Original;
 import dev.ritsem.wire.protocol.WireIds;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.ClusterQueries;
@@ -30,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -76,7 +79,26 @@ final class SourceTopics {
   private final SourceCluster source;
 
   /** Of the selected topics, by their IDs. */
-  private final Map<Uuid, Map<String, String>> configs = new HashMap<>();
+  private final Map<Uuid, SourceConfigs> configs = new HashMap<>();
+
+  /** What DescribeConfigs says about a topic. */
+  private record SourceConfigs(
+      Map<String, String> copied, List<Original> copiedFrom, boolean isMirror) {
+    /** Throws an IllegalArgumentException if they are malformed. */
+    static SourceConfigs of(List<DescribeConfigsResourceResult> all) {
+      Map<String, String> kept = new TreeMap<>();
+      for (DescribeConfigsResourceResult config : all) {
+        boolean isOwn = config.configSource() == ConfigSource.TOPIC_CONFIG.id();
+        if (config.value() != null && (isOwn || ALWAYS_COPIED.contains(config.name()))) {
+          kept.put(config.name(), config.value());
+        }
+      }
+      List<Original> copiedFrom = Original.parseAll(kept.get(LinkConfigs.COPIED_FROM));
+      boolean isMirror = kept.containsKey(LinkConfigs.LINK);
+      kept.keySet().removeIf(name -> !MirrorTopics.isCopied(name));
+      return new SourceConfigs(kept, copiedFrom, isMirror);
+    }
+  }
 
   /**
    * The selected topics.
@@ -130,7 +152,8 @@ final class SourceTopics {
                   .thenComposeAsync(
                       read ->
                           InTurn.each(
-                              inRequests(outdated(followed)),
+                              inRequests(
+                                  outdated(followed, Objects.toString(metadata.clusterId(), ""))),
                               some -> change(some, followed.problems()),
                               thread),
                       thread)
@@ -191,36 +214,23 @@ final class SourceTopics {
                           "The source responds to DescribeConfigs with %s."
                               .formatted(Errors.forCode(result.errorCode()))));
                 } else if (id != null) {
-                  configs.put(id, copied(result.configs()));
+                  configs.put(id, SourceConfigs.of(result.configs()));
                 }
               }
             },
             thread);
   }
 
-  private static Map<String, String> copied(List<DescribeConfigsResourceResult> all) {
-    Map<String, String> copied = new TreeMap<>();
-    for (DescribeConfigsResourceResult config : all) {
-      boolean isOwn = config.configSource() == ConfigSource.TOPIC_CONFIG.id();
-      if (config.value() != null
-          && MirrorTopics.isCopied(config.name())
-          && (isOwn || ALWAYS_COPIED.contains(config.name()))) {
-        copied.put(config.name(), config.value());
-      }
-    }
-    return copied;
-  }
-
-  private List<SourceTopic> outdated(Followed followed) {
+  private List<SourceTopic> outdated(Followed followed, String clusterId) {
     ClusterImage image = node.images().current();
     List<SourceTopic> outdated = new ArrayList<>();
     for (MetadataResponseTopic topic : followed.topics()) {
       String name = Objects.requireNonNull(topic.name());
-      Map<String, String> own = configs.get(topic.topicId());
+      SourceConfigs own = configs.get(topic.topicId());
       if (own == null) {
         continue;
       }
-      Optional<String> obstacle = obstacle(topic, own);
+      Optional<String> obstacle = obstacle(topic, own.copied());
       if (obstacle.isPresent()) {
         followed.problems().add(notFollowed(name, obstacle.get()));
         continue;
@@ -232,9 +242,13 @@ final class SourceTopics {
       SourceTopic wanted =
           new SourceTopic(
               name,
-              WireIds.topicId(topic.topicId()),
+              Stream.concat(
+                      Stream.of(new Original(clusterId, topic.topicId())),
+                      own.copiedFrom().stream())
+                  .toList(),
+              own.isMirror(),
               topic.partitions().getFirst().replicaNodes().size(),
-              new Shape(topic.partitions().size(), leaderEpoch, own));
+              new Shape(topic.partitions().size(), leaderEpoch, own.copied()));
       if (mirrorOf(image, topic)
           .filter(mirror -> wanted.shape().isThatOf(mirror.topic()))
           .isEmpty()) {

@@ -342,6 +342,13 @@ public final class Log implements Checkpointed {
   public void startMirroring() {
     checkUsable();
     cleaning.endCopy();
+    // A topic that was writable ends with the epoch of its last leader, which its source does not
+    // know.
+    LeaderEpochs withRecords = epochs.epochs().truncatedTo(logEndOffset);
+    if (!withRecords.equals(epochs.epochs())) {
+      epochs.remember(withRecords);
+      publish();
+    }
   }
 
   /** Batches were appended to the active segment, at this position. */

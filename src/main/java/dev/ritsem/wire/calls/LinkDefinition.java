@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param prefix of the names of the mirrors and the groups; usually empty
  * @param replicationFactor of new mirrors; 0 for that of their source, as far as there are brokers
  * @param copiesAccess whether it copies all ACLs and client quotas
+ * @param reverses whether topics of this cluster become the mirrors of their promoted copies
  */
 public record LinkDefinition(
     String name,
@@ -27,7 +28,8 @@ public record LinkDefinition(
     String groups,
     String prefix,
     int replicationFactor,
-    boolean copiesAccess) {
+    boolean copiesAccess,
+    boolean reverses) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}");
   private static final int TEXT_LENGTH_MAX = 8_192;
 
@@ -63,6 +65,7 @@ public record LinkDefinition(
     if (!prefix.isEmpty()) {
       requireName("prefix", prefix);
       require(!copiesAccess, "A link with a prefix cannot copy ACLs and quotas.");
+      require(!reverses, "A reversed link cannot have a prefix.");
     }
     require(replicationFactor >= 0, "The replication factor must not be negative.");
     var _ = ClientPattern.compile(topics);

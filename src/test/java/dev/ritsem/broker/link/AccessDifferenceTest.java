@@ -46,7 +46,7 @@ class AccessDifferenceTest {
 
   @BeforeEach
   void createLink() {
-    ask(new CreateLink(new LinkDefinition("east", "h:1", "", ".*", ".*", "", 0, true)));
+    ask(new CreateLink(new LinkDefinition("east", "h:1", "", ".*", ".*", "", 0, true, false)));
   }
 
   @Test

@@ -206,13 +206,13 @@ class MetadataSerializerTest {
         Arguments.of(
             new LinkEvent.LinkChanged(
                 new ClusterLink(
-                    new LinkDefinition("a", "h:1", "", ".*", "g", "p", 2, false),
+                    new LinkDefinition("a", "h:1", "", ".*", "g", "p", 2, false, false),
                     LinkState.PAUSED)),
             "link-changed-1",
             "bf646c696e6bbf6a646566696e6974696f6ebf646e616d65616170626f6f747374726170"
                 + "5365727665727363683a316770726f66696c656066746f70696373622e2a6667726f7570"
                 + "736167667072656669786170717265706c69636174696f6e466163746f72026c636f7069"
-                + "6573416363657373f4ff65737461746566504155534544ffff"),
+                + "6573416363657373f4687265766572736573f4ff65737461746566504155534544ffff"),
         Arguments.of(
             new LinkEvent.AccessCopied("a", new AclRecord(2, 3, "t", "U:u", "*", 3, 3), null),
             "access-copied-1",
@@ -422,7 +422,7 @@ class MetadataSerializerTest {
             List.of(
                 new LinkEvent.LinkChanged(
                     new ClusterLink(
-                        new LinkDefinition("a", "h:1", "", ".*", ".*", "", 0, true),
+                        new LinkDefinition("a", "h:1", "", ".*", ".*", "", 0, true, false),
                         LinkState.FOLLOWING)),
                 new LinkEvent.MirrorCreated(new Mirror(ID, "t", ID, 1, List.of())),
                 new LinkEvent.AccessCopied("a", new AclRecord(2, 3, "t", "U:u", "*", 3, 3), null),

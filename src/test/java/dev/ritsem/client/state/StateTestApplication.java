@@ -33,15 +33,28 @@ final class StateTestApplication implements AutoCloseable {
   private final List<StatefulApplication> instances = new ArrayList<>();
 
   StateTestApplication(RitsemCluster cluster, int partitions) {
+    this(
+        cluster,
+        Topic.json(cluster.createTopic(partitions), Long.class),
+        Topic.json(cluster.createTopic(1), Long.class));
+  }
+
+  private StateTestApplication(
+      RitsemCluster cluster, Topic<String, Long> in, Topic<String, Long> out) {
     this.cluster = cluster;
-    this.in = topic(partitions);
-    this.out = topic(1);
+    this.in = in;
+    this.out = out;
     this.settings =
         StateSettings.create("app-" + in.name())
             .withBootstrapServers(cluster.bootstrapServers())
             .withProperty("heartbeat.interval.ms", "100")
             .withProperty("commit.interval.ms", "10")
             .withProperty("idle.timeout.ms", "500");
+  }
+
+  /** The same application on a cluster that has copies of its topics. */
+  StateTestApplication on(RitsemCluster other) {
+    return new StateTestApplication(other, in, out);
   }
 
   Topic<String, Long> topic(int partitions) {

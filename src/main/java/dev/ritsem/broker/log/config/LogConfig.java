@@ -26,6 +26,7 @@ public final class LogConfig {
       Set.of(
           TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS,
           TopicSettings.FOLLOWER_REPLICATION_THROTTLED_REPLICAS,
+          TopicSettings.COPIED_FROM,
           TopicSettings.MANAGED_BY);
 
   /** A fetch reads the headers between two entries of an index on an event loop. */

@@ -239,6 +239,13 @@ public final class TopicSettings {
           .build();
 
   /** A setting of Ritsem only. */
+  public static final TopicSetting<String> COPIED_FROM =
+      TopicSetting.of(Setting.ofString(LinkConfigs.COPIED_FROM), "")
+          .documentation(
+              "The IDs of the clusters and topics from which links have copied this topic. Clients cannot change this setting. Only Ritsem has it.")
+          .build();
+
+  /** A setting of Ritsem only. */
   public static final TopicSetting<Boolean> FENCED =
       TopicSetting.of(Setting.ofBoolean(LinkConfigs.FENCED), false)
           .documentation(
@@ -321,6 +328,7 @@ public final class TopicSettings {
           REMOTE_STORAGE_ENABLE,
           RETENTION_BYTES,
           RETENTION_MS,
+          COPIED_FROM,
           DELAYED_DELIVERY,
           DELETION_PROTECTION,
           ERASURE_LAG_MS,

@@ -2,17 +2,14 @@ package dev.ritsem.broker.metadata.link;
 
 import dev.ritsem.base.WireException;
 import dev.ritsem.base.time.ClockAndRandomness;
-import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.controller.ControllerResult;
 import dev.ritsem.broker.metadata.controller.Decisions;
 import dev.ritsem.broker.metadata.controller.PolicyVerdicts;
-import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.controller.SubjectControl;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.link.LinkEvent.LinkChanged;
 import dev.ritsem.broker.metadata.link.LinkEvent.LinkDeleted;
-import dev.ritsem.broker.metadata.link.LinkEvent.MirrorCreated;
 import dev.ritsem.broker.metadata.link.LinkEvent.MirrorStopped;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
 import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
@@ -25,11 +22,7 @@ import dev.ritsem.broker.metadata.link.LinkRequest.SourceTopic;
 import dev.ritsem.broker.metadata.link.LinkRequest.StopMirror;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
 import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
-import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
-import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
-import dev.ritsem.broker.metadata.topic.TopicImage;
-import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import java.util.ArrayList;
@@ -74,10 +67,12 @@ public final class LinkControl implements SubjectControl {
     if (link.equals(existing)) {
       return List.of();
     }
-    if (existing != null) {
+    boolean replaces =
+        existing != null && existing.state() == LinkState.PROMOTED && definition.reverses();
+    if (existing != null && !replaces) {
       throw WireException.invalidRequest("The link %s already exists.".formatted(link.name()));
     }
-    if (LinksImage.of(image).links().size() == LINKS_MAX) {
+    if (!replaces && LinksImage.of(image).links().size() == LINKS_MAX) {
       throw WireException.invalidRequest(
           "A cluster can have at most %s links. Delete one first.".formatted(LINKS_MAX));
     }
@@ -142,7 +137,9 @@ public final class LinkControl implements SubjectControl {
     List<RefusedTopic> refused = new ArrayList<>();
     for (SourceTopic source : request.topics()) {
       try {
-        List<MetadataEvent> changes = follow(image, link.definition(), source, policies);
+        List<MetadataEvent> changes =
+            new MirrorDecisions(topics, image, link.definition(), source, policies)
+                .follow(sources.clock().nowMs());
         events.addAll(changes);
         image = image.applyAll(changes);
       } catch (WireException e) {
@@ -150,61 +147,6 @@ public final class LinkControl implements SubjectControl {
       }
     }
     return new ControllerResult<>(events, refused);
-  }
-
-  private List<MetadataEvent> follow(
-      ClusterImage image, LinkDefinition link, SourceTopic source, PolicyVerdicts policies) {
-    if (source.shape().leaderEpoch() > MirrorTopics.SOURCE_EPOCH_MAX
-        || source.shape().partitions() > RequestLimits.PARTITIONS_MAX) {
-      throw WireException.invalidRequest("It has too many partitions, or too high a leader epoch.");
-    }
-    TopicImage topic = TopicsImage.of(image).find(link.prefix() + source.name());
-    if (topic == null) {
-      return createMirror(image, link, source, policies);
-    }
-    Mirror mirror = LinksImage.of(image).mirrors().get(topic.id());
-    if (mirror == null || !MirrorTopics.linkOf(topic).equals(link.name())) {
-      throw WireException.invalidRequest(
-          "This cluster has another topic named %s. Delete it to mirror the source's."
-              .formatted(topic.name()));
-    }
-    if (!mirror.sourceId().equals(source.id())) {
-      throw WireException.invalidRequest(
-          "The source has deleted it and created it again. Delete the mirror %s to copy the new topic."
-              .formatted(topic.name()));
-    }
-    return topics.follow(image, topic, source.shape(), policies);
-  }
-
-  private List<MetadataEvent> createMirror(
-      ClusterImage image, LinkDefinition link, SourceTopic source, PolicyVerdicts policies) {
-    int replicationFactor =
-        link.replicationFactor() > 0
-            ? link.replicationFactor()
-            : Math.min(source.replicationFactor(), BrokersImage.of(image).byId().size());
-    // A broker that was down may still have the files of an earlier topic with this ID.
-    boolean keepsId =
-        link.prefix().isEmpty()
-            && LinksImage.of(image).mirrors().get(source.id()) == null
-            && DeletedTopicsImage.findUnpurged(image, source.id()) == null;
-    TopicCreated created =
-        topics.create(
-            image,
-            link.name(),
-            link.prefix() + source.name(),
-            keepsId ? source.id() : null,
-            replicationFactor,
-            source.shape(),
-            policies);
-    return List.of(
-        created,
-        new MirrorCreated(
-            new Mirror(
-                created.topic().id(),
-                source.name(),
-                source.id(),
-                sources.clock().nowMs(),
-                List.of())));
   }
 
   private static List<MetadataEvent> caughtUp(ClusterImage image, NoteCaughtUp request) {

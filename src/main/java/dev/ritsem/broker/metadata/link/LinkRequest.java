@@ -7,6 +7,8 @@ import dev.ritsem.broker.metadata.quota.ClientQuota;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
+import dev.ritsem.wire.calls.Original;
+import dev.ritsem.wire.protocol.WireIds;
 import java.util.List;
 
 /**
@@ -30,8 +32,22 @@ public sealed interface LinkRequest<R> extends ControllerRequest<R> {
   record FollowSource(String link, List<SourceTopic> topics)
       implements LinkRequest<List<RefusedTopic>> {}
 
-  /** An entry of {@link FollowSource}. */
-  record SourceTopic(String name, TopicId id, int replicationFactor, MirrorTopics.Shape shape) {}
+  /**
+   * An entry of {@link FollowSource}.
+   *
+   * @param originals itself, and then those that it is a copy of
+   * @param isMirror whether a link of the source still copies it
+   */
+  record SourceTopic(
+      String name,
+      List<Original> originals,
+      boolean isMirror,
+      int replicationFactor,
+      MirrorTopics.Shape shape) {
+    public TopicId id() {
+      return WireIds.topicId(originals.getFirst().topicId());
+    }
+  }
 
   /** An entry of the response to {@link FollowSource}. */
   record RefusedTopic(String name, String reason) {}

@@ -18,6 +18,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.PartitionsCreated;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.wire.calls.LinkConfigs;
+import dev.ritsem.wire.calls.Original;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -44,10 +45,14 @@ public final class MirrorTopics {
   private static final int EPOCH_MARGIN = 65_536;
   private static final String LINK = LinkConfigs.LINK;
 
+  /** The configs that clients cannot change. */
+  static final List<String> SET_BY_LINKS = List.of(LINK, LinkConfigs.COPIED_FROM);
+
   /** The beginnings of the configs that depend on a cluster's brokers, storage or tools. */
   private static final List<String> LOCAL_CONFIGS =
       List.of(
           LINK,
+          LinkConfigs.COPIED_FROM,
           LinkConfigs.FENCED,
           TopicSettings.MANAGED_BY.name(),
           TopicSettings.MIN_INSYNC_RACKS.name(),
@@ -88,6 +93,12 @@ public final class MirrorTopics {
       return mirror.partitions().size() >= partitions
           && mirror.partitions().stream().noneMatch(this::isCloseTo)
           && configChanges(mirror).isEmpty();
+    }
+
+    /** Whether the source has been a mirror of a topic since that was last written. */
+    public boolean succeeds(TopicImage topic) {
+      return topic.partitions().stream()
+          .allMatch(one -> leaderEpoch - one.leaderEpoch() > EPOCH_MARGIN / 4);
     }
 
     private boolean isCloseTo(PartitionRegistration partition) {
@@ -131,22 +142,30 @@ public final class MirrorTopics {
    * @throws WireException INVALID_CONFIG
    */
   static void checkSameLink(Map<String, String> before, Map<String, String> after) {
-    if (!Objects.equals(before.get(LINK), after.get(LINK))) {
-      throw new WireException(
-          ErrorCode.INVALID_CONFIG,
-          "%s cannot be set or changed. Use 'ritsem link'.".formatted(LINK));
+    for (String config : SET_BY_LINKS) {
+      if (!Objects.equals(before.get(config), after.get(config))) {
+        throw new WireException(
+            ErrorCode.INVALID_CONFIG,
+            "%s cannot be set or changed. Use 'ritsem link'.".formatted(config));
+      }
     }
+  }
+
+  /** The configs that make a topic a mirror of some originals. */
+  public static Map<String, String> marks(String link, List<Original> originals) {
+    return Map.of(LINK, link, LinkConfigs.COPIED_FROM, Original.format(originals));
   }
 
   /**
    * Creates a mirror.
    *
+   * @param marks see {@link #marks}
    * @param id null for a new one
    * @throws WireException with the error of CreateTopics
    */
   public TopicCreated create(
       ClusterImage image,
-      String link,
+      Map<String, String> marks,
       String name,
       @Nullable TopicId id,
       int replicationFactor,
@@ -164,7 +183,7 @@ public final class MirrorTopics {
                 mutations.chargeTo(image, null)));
     TopicImage plain = ((TopicCreated) events.getFirst()).topic();
     Map<String, String> configs = new TreeMap<>(plain.configs());
-    configs.put(LINK, link);
+    configs.putAll(marks);
     return EventWrites.checked(
         new TopicCreated(
             new TopicImage(
@@ -203,6 +222,11 @@ public final class MirrorTopics {
                   mirror.id(), present, added.stream().map(source::ahead).toList())));
     }
     return events;
+  }
+
+  /** Makes an ordinary topic a mirror, which {@link #follow} then gives a new leader epoch. */
+  public static MetadataEvent demote(TopicImage topic, Map<String, String> marks) {
+    return new TopicConfigsChanged(topic.id(), marks, Set.of(LinkConfigs.FENCED));
   }
 
   /**

@@ -4,7 +4,6 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.log.config.KeyIndexRules;
-import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
 import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.config.ConfigDifference;
@@ -105,7 +104,7 @@ final class TopicConfigChanges {
     Map<String, String> present = topic == null ? Map.of() : topic.configs();
     Map<String, String> after = new TreeMap<>(present);
     if (alteration.replaceAll()) {
-      after.keySet().retainAll(Set.of(TopicSettings.MIRROR_LINK.name()));
+      after.keySet().retainAll(MirrorTopics.SET_BY_LINKS);
     }
     for (ConfigOperation operation : alteration.operations()) {
       String value = operation.applyTo(list(image, operation.key(), present));

@@ -46,7 +46,7 @@ public final class ClusterLinks {
     this.retries = connection.retries();
   }
 
-  public CompletionStage<Done> create(NewLink link) {
+  public CompletionStage<Done> create(NewLink link, boolean reverses) {
     return change(
         "Creating link " + link.name(),
         RitsemCalls.CREATE_LINK,
@@ -58,7 +58,8 @@ public final class ClusterLinks {
             link.groups(),
             link.prefix(),
             link.replicationFactor(),
-            link.copiesAccess()));
+            link.copiesAccess(),
+            reverses));
   }
 
   public CompletionStage<Done> setState(String name, LinkState state) {

@@ -18,6 +18,8 @@ import dev.ritsem.client.admin.OffsetQuery;
 import dev.ritsem.client.internal.persistence.SliceOffset.LastRead;
 import dev.ritsem.client.internal.persistence.SliceOffset.Span;
 import dev.ritsem.wire.calls.KeySequences;
+import dev.ritsem.wire.calls.LinkConfigs;
+import dev.ritsem.wire.calls.Original;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +27,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import scala.Option;
 
 /** A query of the events of one entity type in a range of slices. It reads with a consumer. */
@@ -75,8 +79,30 @@ record SliceQuery(
         .thenCompose(layout ->
             time.map(at -> atTime(admin, layout, at.timestamp().toEpochMilli()))
                 .orElse(completedFuture(Map.of()))
-                .thenApply(defaults -> new Start(layout, furthest(stored, defaults, layout))))
+                .thenCombine(
+                    inThisCopy(stored, admin, layout),
+                    (defaults, own) -> new Start(layout, furthest(own, defaults, layout))))
         .whenComplete((start, failure) -> admin.close());
+  }
+
+  /** The offsets of a topic stay valid in its copy, which a link may have given another ID. */
+  private static CompletionStage<List<SliceOffset>> inThisCopy(
+      List<SliceOffset> stored, Admin admin, JournalLayout layout) {
+    if (stored.stream().allMatch(offset -> offset.topicHash() == layout.topicHash())) {
+      return completedFuture(stored);
+    }
+    return admin
+        .describeConfig(new ConfigResource(ConfigResource.Type.TOPIC, layout.topic()))
+        .thenApply(config -> Optional.ofNullable(config.get(LinkConfigs.COPIED_FROM)))
+        .thenApply(entry -> Original.parseAll(entry.map(ConfigEntry::value).orElse(null)))
+        .thenApply(originals ->
+            stored.stream()
+                .map(offset ->
+                    originals.stream()
+                            .anyMatch(one -> one.topicId().hashCode() == offset.topicHash())
+                        ? new SliceOffset(layout.topicHash(), offset.spans())
+                        : offset)
+                .toList());
   }
 
   private SliceOffset furthest(

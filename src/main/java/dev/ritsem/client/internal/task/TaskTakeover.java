@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.task;
 
+import dev.ritsem.base.time.Backoff;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.diagnostics.ApplicationGroup;
 import dev.ritsem.client.internal.settings.StateKeys;
@@ -40,6 +41,7 @@ final class TaskTakeover extends CompositeCore {
   private final ChangelogFollower follower;
   private final TaskWriter writer;
   private final GroupOffsetsFetch group;
+  private final Backoff backoff;
   private final long maxBlockMs;
   private final boolean startsAtGroupOffsets;
   private long lastPosition;
@@ -47,6 +49,7 @@ final class TaskTakeover extends CompositeCore {
   private long reportAtMs;
   private boolean marked;
   private boolean restoresEverything;
+  private @Nullable CopiedInputs copied;
   private @Nullable TaskCheckpoint start;
 
   TaskTakeover(
@@ -62,6 +65,7 @@ final class TaskTakeover extends CompositeCore {
     this.follower = follower;
     this.writer = writer;
     this.group = new GroupOffsetsFetch(cores, follower.changelog().partition(), writer.metadata());
+    this.backoff = cores.backoff();
     this.maxBlockMs = cores.maxBlockMs();
     this.startsAtGroupOffsets = cores.config().get(StateKeys.START_AT_GROUP_OFFSETS);
     this.progressMs = nowMs;
@@ -88,7 +92,7 @@ final class TaskTakeover extends CompositeCore {
       writer.write(List.of(), marker, Map.of(), Map.of(), nowMs);
       marked = true;
     } else if (store.position() > writer.lastOffset()) {
-      verify(offsets, nowMs);
+      verify(offsets, nowMs, poll);
     }
   }
 
@@ -117,7 +121,8 @@ final class TaskTakeover extends CompositeCore {
         : "waiting for the transaction and group coordinators";
   }
 
-  private void verify(Map<TopicIdPartition, OffsetAndMetadata> offsets, long nowMs) {
+  private void verify(
+      Map<TopicIdPartition, OffsetAndMetadata> offsets, long nowMs, Consumer<ClientCore> poll) {
     if (follower.lastRecordOffset() != writer.lastOffset()) {
       writer.abort(
           new ProducerFencedException("Another owner has written to " + follower.changelog()),
@@ -129,7 +134,15 @@ final class TaskTakeover extends CompositeCore {
       if (store.checkpoint().isEmpty() && !startsAtGroupOffsets) {
         refuseInherited(offsets);
       }
-      start = new TaskCheckpoint(last.checksum(), last.time(), reconcile(last.offsets(), offsets));
+      if (copied == null) {
+        copied = new CopiedInputs(last.offsets(), writer.metadata(), backoff);
+      }
+      Map<TopicIdPartition, Long> checkpointed = copied.offsets();
+      if (checkpointed == null) {
+        poll.accept(copied);
+      } else {
+        start = new TaskCheckpoint(last.checksum(), last.time(), reconcile(checkpointed, offsets));
+      }
     } else if (restoresEverything) {
       throw unusable(
           "it does not match its checksum, so changelog records were deleted or another producer wrote to the changelog");

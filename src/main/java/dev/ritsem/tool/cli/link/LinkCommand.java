@@ -18,6 +18,8 @@ import picocli.CommandLine.Command;
       LinkChangeCommands.Resume.class,
       LinkSwitchCommand.class,
       LinkPromoteCommand.class,
+      LinkReverseCommand.class,
+      LinkResyncCommand.class,
       LinkChangeCommands.Delete.class
     },
     footer = {
@@ -28,6 +30,6 @@ import picocli.CommandLine.Command;
       "  ritsem link switch east --fence ./close-client-port.sh",
       "  ritsem link promote east          if the source is gone",
       "",
-      "See docs/guides/migrate/link.md."
+      "See docs/guides/migrate/link.md and docs/guides/operate/standby-site.md."
     })
 public final class LinkCommand extends RitsemCommand {}

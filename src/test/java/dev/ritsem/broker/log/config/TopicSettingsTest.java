@@ -71,7 +71,7 @@ class TopicSettingsTest {
 
   @Test
   void showsTheSettingsOfKafkaAndItsOwnByName() {
-    assertThat(TopicSettings.all()).hasSize(53).extracting(TopicSetting::name).isSorted();
+    assertThat(TopicSettings.all()).hasSize(54).extracting(TopicSetting::name).isSorted();
     assertThat(TopicSettings.find("internal.segment.bytes")).isNotNull();
     assertThat(TopicSettings.find("foo")).isNull();
   }

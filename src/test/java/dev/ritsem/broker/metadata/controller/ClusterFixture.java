@@ -342,6 +342,7 @@ public final class ClusterFixture {
             "retention.bytes",
             "min.insync.replicas",
             "ritsem.min.insync.racks",
+            "ritsem.copied.from",
             "ritsem.mirror.link",
             "many.members",
             "unclean.leader.election.enable");
@@ -365,6 +366,7 @@ public final class ClusterFixture {
         boolean valid =
             key.equals("many.members")
                 || key.equals("ritsem.mirror.link")
+                || key.equals("ritsem.copied.from")
                 || key.equals("unclean.leader.election.enable")
                 || (key.equals("cleanup.policy")
                     ? value.matches("(|delete|compact)(,(delete|compact))*")

@@ -25,6 +25,8 @@ import dev.ritsem.broker.metadata.topic.TopicRef;
 import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
+import dev.ritsem.wire.calls.Original;
+import dev.ritsem.wire.protocol.WireIds;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** The controller's decisions about links. */
 class LinkControlTest {
   private static final LinkDefinition EAST =
-      new LinkDefinition("east", "kafka:9092", "", ".*", ".*", "", 0, false);
+      new LinkDefinition("east", "kafka:9092", "", ".*", ".*", "", 0, false, false);
   private static final TopicId SOURCE_ID = new TopicId(7, 7);
 
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(2);
@@ -46,7 +48,7 @@ class LinkControlTest {
   @Test
   void producerIdsMoveToARandomRangeOnce() {
     long next = ProducerIdsImage.of(cluster.image).next();
-    ask(new CreateLink(new LinkDefinition("west", "", "west", ".*", ".*", "", 0, false)));
+    ask(new CreateLink(new LinkDefinition("west", "", "west", ".*", ".*", "", 0, false, false)));
 
     assertThat(next)
         .isBetween(1L << 40, 1L << 53)
@@ -76,7 +78,7 @@ class LinkControlTest {
     assertThatThrownBy(() ->
             ask(
                 new CreateLink(
-                    new LinkDefinition("east", "other:9092", "", ".*", ".*", "", 0, false))))
+                    new LinkDefinition("east", "other:9092", "", ".*", ".*", "", 0, false, false))))
         .hasMessageContaining("already exists");
   }
 
@@ -95,7 +97,14 @@ class LinkControlTest {
         .extracting(PartitionRegistration::leaderEpoch)
         .containsExactly(105_536, 105_536);
     assertThat(mirror().configs())
-        .isEqualTo(Map.of("cleanup.policy", "compact", "ritsem.mirror.link", "east"));
+        .isEqualTo(
+            Map.of(
+                "cleanup.policy",
+                "compact",
+                "ritsem.mirror.link",
+                "east",
+                "ritsem.copied.from",
+                "east/" + WireIds.uuid(SOURCE_ID)));
   }
 
   @Test
@@ -169,7 +178,12 @@ class LinkControlTest {
   }
 
   private List<RefusedTopic> follow(TopicId id, Shape shape) {
-    return ask(new FollowSource("east", List.of(new SourceTopic("t", id, 3, shape))));
+    return ask(
+        new FollowSource(
+            "east",
+            List.of(
+                new SourceTopic(
+                    "t", List.of(new Original("east", WireIds.uuid(id))), false, 3, shape))));
   }
 
   private void delete() {

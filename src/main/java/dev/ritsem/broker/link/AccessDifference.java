@@ -3,36 +3,49 @@ package dev.ritsem.broker.link;
 import dev.ritsem.broker.metadata.access.AclEvent.AclCreated;
 import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.access.AclsImage;
+import dev.ritsem.broker.metadata.access.ScramEvent.ScramCredentialRemoved;
+import dev.ritsem.broker.metadata.access.ScramEvent.ScramCredentialSet;
+import dev.ritsem.broker.metadata.access.ScramRecord;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.link.AccessItem;
 import dev.ritsem.broker.metadata.link.CopiedAccess;
+import dev.ritsem.broker.metadata.link.CredentialName;
 import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
+import dev.ritsem.broker.metadata.link.LinkRequest.CopyCredentials;
 import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.quota.ClientQuota;
 import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
 import dev.ritsem.broker.metadata.quota.ClientQuotasImage;
 import dev.ritsem.broker.metadata.quota.QuotaEntity;
+import dev.ritsem.wire.calls.LinkDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.jspecify.annotations.Nullable;
 
-/** How a link must change this cluster's ACLs and client quotas to follow its source. Pure. */
+/**
+ * How a link must change this cluster's ACLs, client quotas and users to follow its source. Pure.
+ */
 final class AccessDifference {
   private static final int CHANGES_PER_REQUEST_MAX = 1_000;
 
   private final ClusterImage image;
   private final String link;
+  private final LinkDefinition definition;
   private final CopiedAccess copied;
 
-  AccessDifference(ClusterImage image, String link) {
+  AccessDifference(ClusterImage image, LinkDefinition link) {
     this.image = image;
-    this.link = link;
+    this.link = link.name();
+    this.definition = link;
     this.copied = LinksImage.of(image).access();
   }
 
@@ -53,7 +66,10 @@ final class AccessDifference {
   private List<CopyAccess> grants(SortedSet<AclRecord> source, AclPermissionType type) {
     return inParts(
         source.stream()
-            .filter(acl -> acl.permission() == type.code() && !AclsImage.of(image).contains(acl)),
+            .filter(acl ->
+                acl.permission() == type.code()
+                    && isDue(
+                        AccessItem.of(acl), AclsImage.of(image).contains(acl) ? acl : null, acl)),
         acl -> new AclCreated(acl).storedBytesMax(),
         some -> new CopyAccess(link, List.of(), some, List.of()));
   }
@@ -75,7 +91,11 @@ final class AccessDifference {
             .flatMap(one -> Stream.ofNullable(one.quota()))
             .filter(entity -> !source.containsKey(entity));
     return inParts(
-        Stream.concat(removed, differing(source).filter(entity -> !isLocal(entity)))
+        Stream.concat(
+                removed,
+                source.keySet().stream()
+                    .filter(entity ->
+                        isDue(AccessItem.of(entity), quotasOf(entity), source.get(entity))))
             .map(entity -> new ClientQuota(entity, source.getOrDefault(entity, Map.of()))),
         quota ->
             new ClientQuotasChanged(quota.entity(), quota.values(), List.of()).storedBytesMax(),
@@ -84,21 +104,61 @@ final class AccessDifference {
 
   /** The entities that have other quotas here, which the link has not set. */
   List<QuotaEntity> conflicts(SortedMap<QuotaEntity, Map<String, Double>> source) {
-    return differing(source).filter(this::isLocal).toList();
-  }
-
-  private Stream<QuotaEntity> differing(SortedMap<QuotaEntity, Map<String, Double>> source) {
     return source.keySet().stream()
-        .filter(entity -> !ClientQuotasImage.of(image).of(entity).equals(source.get(entity)));
+        .filter(entity -> conflicts(AccessItem.of(entity), quotasOf(entity), source.get(entity)))
+        .toList();
   }
 
-  private boolean isLocal(QuotaEntity entity) {
-    return !ClientQuotasImage.of(image).of(entity).isEmpty() && !copied.isBy(link, entity);
+  private @Nullable Map<String, Double> quotasOf(QuotaEntity entity) {
+    Map<String, Double> values = ClientQuotasImage.of(image).of(entity);
+    return values.isEmpty() ? null : values;
+  }
+
+  /**
+   * @param names all credentials of the source, and {@code readable} those that it has revealed
+   */
+  List<CopyCredentials> ofUsers(SortedSet<CredentialName> names, List<ScramRecord> readable) {
+    List<CopyCredentials> requests =
+        new ArrayList<>(
+            inParts(
+                copied
+                    .by(link)
+                    .flatMap(one -> Stream.ofNullable(one.credential()))
+                    .filter(name -> !names.contains(name)),
+                name -> new ScramCredentialRemoved(name.user(), name.mechanism()).storedBytesMax(),
+                some -> new CopyCredentials(link, some, List.of())));
+    requests.addAll(
+        inParts(
+            readable.stream()
+                .filter(one ->
+                    isDue(
+                        AccessItem.of(CredentialName.of(one)),
+                        CredentialName.of(one).in(image),
+                        one)),
+            one -> new ScramCredentialSet(one).storedBytesMax(),
+            some -> new CopyCredentials(link, List.of(), some)));
+    return requests;
+  }
+
+  /** Whether the user has a credential here that the link has not set, and that differs. */
+  boolean conflicts(ScramRecord source) {
+    CredentialName name = CredentialName.of(source);
+    return conflicts(AccessItem.of(name), name.in(image), source);
+  }
+
+  private <V> boolean conflicts(AccessItem item, @Nullable V present, @Nullable V source) {
+    return present != null && !present.equals(source) && !copied.isBy(link, item);
+  }
+
+  private <V> boolean isDue(AccessItem item, @Nullable V present, @Nullable V source) {
+    return Objects.equals(present, source)
+        ? copied.isAdoptedBy(definition, item)
+        : !conflicts(item, present, source);
   }
 
   /** Within the controller's limits for one request. */
-  private static <T> List<CopyAccess> inParts(
-      Stream<T> changes, ToLongFunction<T> bytesOf, Function<List<T>, CopyAccess> request) {
+  private static <T, R> List<R> inParts(
+      Stream<T> changes, ToLongFunction<T> bytesOf, Function<List<T>, R> request) {
     List<List<T>> parts = new ArrayList<>();
     long bytes = 0;
     for (T change : changes.toList()) {

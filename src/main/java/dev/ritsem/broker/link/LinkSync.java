@@ -63,6 +63,7 @@ final class LinkSync {
   private final SourceTopics topics;
   private final GroupOffsetCopy groups;
   private final SourceAccess access;
+  private final SourceUsers users;
   private final SourceFence fence;
 
   /** The end of the last round that was requested; never fails. */
@@ -81,6 +82,7 @@ final class LinkSync {
   private List<String> topicProblems = List.of();
   private List<String> groupProblems = List.of();
   private List<String> accessProblems = List.of();
+  private List<String> userNotices = List.of();
   private String failure = "";
   private String delay = "";
 
@@ -91,7 +93,8 @@ final class LinkSync {
     this.source = source;
     this.topics = new SourceTopics(link, node, thread, source);
     this.fence = new SourceFence(source, thread);
-    this.access = new SourceAccess(link.name(), node, thread, source);
+    this.access = new SourceAccess(link, node, thread, source);
+    this.users = new SourceUsers(link, node, thread, source);
     this.groups =
         new GroupOffsetCopy(link, thread, source, new ClusterClient(node.brokers(), node.self()));
   }
@@ -176,7 +179,11 @@ final class LinkSync {
   }
 
   private CompletionStage<Void> followAccess() {
-    return access.follow().thenAcceptAsync(problems -> accessProblems = problems, thread);
+    return access
+        .follow()
+        .thenAcceptAsync(problems -> accessProblems = problems, thread)
+        .thenComposeAsync(followed -> users.follow(), thread)
+        .thenAcceptAsync(notices -> userNotices = notices, thread);
   }
 
   /** Begins with the ACLs, so that they protect a new mirror from its start. */
@@ -241,12 +248,14 @@ final class LinkSync {
       RestorePoint point, int unsettled, Fence fence, List<String> notices) {}
 
   private CompletionStage<SourceState> read(Followed followed, Fence state) {
+    List<String> notices =
+        Stream.concat(followed.notices().stream(), userNotices.stream()).toList();
     return take(followed, /* requireStable= */ true)
         .thenComposeAsync(
             reading ->
                 countUnsettled(followed, reading)
                     .thenApply(
-                        unsettled -> new SourceState(reading.point(), unsettled, state, List.of())),
+                        unsettled -> new SourceState(reading.point(), unsettled, state, notices)),
             thread);
   }
 

@@ -21,6 +21,7 @@ import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.replication.Replicas;
+import dev.ritsem.wire.calls.CredentialsReport;
 import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.LinksReport;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,6 +58,7 @@ public final class RunningLinks {
    * What links need of their node.
    *
    * @param brokers of this cluster
+   * @param superUsers of this cluster, as principals
    * @param threads may block
    * @param intervalMs between two rounds of {@link LinkSync}
    */
@@ -67,6 +70,7 @@ public final class RunningLinks {
       BrokerClient brokers,
       LeadershipLease lease,
       LinkSources sources,
+      Set<String> superUsers,
       Executor threads,
       Clock clock,
       Timers timers,
@@ -162,6 +166,11 @@ public final class RunningLinks {
   public CompletionStage<Void> fenceSource(String name, boolean isFenced) {
     return explained(
         following(name).askSync(sync -> sync.fence(isFenced)), ErrorCode.NOT_CONTROLLER);
+  }
+
+  /** What this cluster reveals to the links of others. */
+  public CredentialsReport exportCredentials() {
+    return SourceUsers.export(node.images().current());
   }
 
   /** What this broker reports to the links of other clusters. */

@@ -7,6 +7,7 @@ import dev.ritsem.broker.metadata.quota.QuotaEntities;
 import dev.ritsem.broker.metadata.quota.QuotaEntity;
 import dev.ritsem.broker.metadata.quota.QuotaKey;
 import dev.ritsem.broker.security.access.AclBindings;
+import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,12 +37,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies the ACLs and client quotas of a link's source. On the link's thread. */
 final class SourceAccess {
-  private final String link;
+  private final LinkDefinition link;
   private final RunningLinks.Parts node;
   private final Executor thread;
   private final SourceCluster source;
 
-  SourceAccess(String link, RunningLinks.Parts node, Executor thread, SourceCluster source) {
+  SourceAccess(
+      LinkDefinition link, RunningLinks.Parts node, Executor thread, SourceCluster source) {
     this.link = link;
     this.node = node;
     this.thread = thread;

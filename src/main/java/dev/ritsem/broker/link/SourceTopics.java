@@ -104,10 +104,14 @@ final class SourceTopics {
    * The selected topics.
    *
    * @param problems one for each topic that is not followed
+   * @param notices about topics that are not selected, but may be needed
    * @param lacksCoordinator whether groups may be missing from the lists of the source's brokers
    */
   record Followed(
-      List<MetadataResponseTopic> topics, List<String> problems, boolean lacksCoordinator) {}
+      List<MetadataResponseTopic> topics,
+      List<String> problems,
+      List<String> notices,
+      boolean lacksCoordinator) {}
 
   SourceTopics(
       LinkDefinition link, RunningLinks.Parts node, Executor thread, SourceCluster source) {
@@ -132,6 +136,7 @@ final class SourceTopics {
                   new Followed(
                       metadata.topics().stream().filter(this::isSelected).toList(),
                       new ArrayList<>(),
+                      notices(metadata),
                       lacksCoordinator(metadata));
               configs
                   .keySet()
@@ -162,6 +167,18 @@ final class SourceTopics {
             thread);
   }
 
+  private List<String> notices(MetadataResponseData metadata) {
+    boolean omitsSchemas =
+        link.prefix().isEmpty()
+            && metadata.topics().find(SystemTopics.SCHEMAS) != null
+            && !pattern.matches(SystemTopics.SCHEMAS);
+    return omitsSchemas
+        ? List.of(
+            "The source's schemas are not copied, because the pattern for topics does not match %s."
+                .formatted(SystemTopics.SCHEMAS))
+        : List.of();
+  }
+
   private static boolean lacksCoordinator(MetadataResponseData metadata) {
     return metadata.topics().stream()
         .filter(topic -> SystemTopics.CONSUMER_OFFSETS.equals(topic.name()))
@@ -180,7 +197,8 @@ final class SourceTopics {
                     .get(WireIds.topicId(topic.topicId()))
                 != null;
     return !topic.isInternal()
-        && !SystemTopics.isManagedByBrokers(name)
+        && !SystemTopics.hasStateOfBrokers(name)
+        && (link.prefix().isEmpty() || !name.equals(SystemTopics.SCHEMAS))
         && !isOwnMirror
         && pattern.matches(name);
   }

@@ -9,6 +9,7 @@ import dev.ritsem.wire.registryclient.RegistryException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * The registry as the state machine of a coordinator. Requests bring their decisions; the whole
@@ -20,13 +21,16 @@ public final class RegistryStateMachine
   static final String ENTITY = "";
 
   private final long sizeMax;
+  private final BooleanSupplier isMirror;
   private RegistryState state = RegistryState.EMPTY;
 
   /**
    * @param sizeMax of all schemas that clients may write to the topic, in bytes. It is more than
    *     the registry itself accepts
+   * @param isMirror whether a link copies the topic, so that nothing can be written
    */
-  public RegistryStateMachine(long sizeMax) {
+  public RegistryStateMachine(long sizeMax, BooleanSupplier isMirror) {
+    this.isMirror = isMirror;
     this.sizeMax = sizeMax;
   }
 
@@ -40,6 +44,10 @@ public final class RegistryStateMachine
     RegistryDecision<R> decision;
     try {
       decision = request.decide().apply(state);
+      if (!decision.events().isEmpty() && isMirror.getAsBoolean()) {
+        throw RegistryException.notPermitted(
+            "The registry is read-only, because a link copies it from another cluster.");
+      }
       requireRoomInBatch(decision.events(), output);
     } catch (RegistryException fault) {
       output.answer(request.reply(), CompletableFuture.failedFuture(fault));
@@ -122,7 +130,7 @@ public final class RegistryStateMachine
   }
 
   private void correctKeys(StateMachineOutput<RegistryEvent> output) {
-    if (state.respelled().size() > 0) {
+    if (state.respelled().size() > 0 && !isMirror.getAsBoolean()) {
       output.schedule("keys", 0);
     }
   }

@@ -11,7 +11,7 @@ package dev.ritsem.client.admin;
  * @param prefix for the names of topics and groups in this cluster; usually empty
  * @param replicationFactor of the mirror topics; 0 for that of their sources, as far as there are
  *     brokers
- * @param copiesAccess whether it copies all ACLs and client quotas, which lets the source's
+ * @param copiesAccess whether it copies all ACLs, client quotas and users, which lets the source's
  *     administrators grant access to this cluster
  */
 public record NewLink(
@@ -60,7 +60,7 @@ public record NewLink(
         name, bootstrapServers, profile, topics, groups, prefix, replicas, copiesAccess);
   }
 
-  /** Also copies all ACLs and client quotas. */
+  /** Also copies all ACLs, client quotas and users. */
   public NewLink withAccess() {
     return new NewLink(
         name, bootstrapServers, profile, topics, groups, prefix, replicationFactor, true);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param topics a regular expression for the source's topics, and {@code groups} for its groups
  * @param prefix of the names of the mirrors and the groups; usually empty
  * @param replicationFactor of new mirrors; 0 for that of their source, as far as there are brokers
- * @param copiesAccess whether it copies all ACLs and client quotas
+ * @param copiesAccess whether it copies all ACLs, client quotas and users
  * @param reverses whether topics of this cluster become the mirrors of their promoted copies
  */
 public record LinkDefinition(
@@ -64,7 +64,7 @@ public record LinkDefinition(
     }
     if (!prefix.isEmpty()) {
       requireName("prefix", prefix);
-      require(!copiesAccess, "A link with a prefix cannot copy ACLs and quotas.");
+      require(!copiesAccess, "A link with a prefix cannot copy ACLs, quotas and users.");
       require(!reverses, "A reversed link cannot have a prefix.");
     }
     require(replicationFactor >= 0, "The replication factor must not be negative.");

@@ -113,6 +113,10 @@ public final class RitsemCalls {
   public static final RitsemCall<Empty, FencesReport> DESCRIBE_FENCES =
       new RitsemCall<>("DescribeFences", 0, DESCRIBE, Empty.class, FencesReport.class);
 
+  /** From a link to its source. It needs the ACL with which passwords can be changed. */
+  public static final RitsemCall<Empty, CredentialsReport> EXPORT_CREDENTIALS =
+      new RitsemCall<>("ExportCredentials", 0, ALTER, Empty.class, CredentialsReport.class);
+
   /** From a leader to a follower: succeeds if the follower is still in the leader's epoch. */
   public static final RitsemCall<LeaderQuestion, Empty> CONFIRM_LEADER =
       new RitsemCall<>(

@@ -6,10 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.access.AclRequest.CreateAclRecords;
 import dev.ritsem.broker.metadata.access.AclsImage;
+import dev.ritsem.broker.metadata.access.ScramAlteration;
+import dev.ritsem.broker.metadata.access.ScramImage;
+import dev.ritsem.broker.metadata.access.ScramRecord;
+import dev.ritsem.broker.metadata.access.ScramRequest.AlterScramCredentials;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
+import dev.ritsem.broker.metadata.link.CredentialName;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
 import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
+import dev.ritsem.broker.metadata.link.LinkRequest.CopyCredentials;
 import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.DeleteLink;
 import dev.ritsem.broker.metadata.link.LinksImage;
@@ -42,11 +48,13 @@ class AccessDifferenceTest {
   private static final Map<String, Double> PRODUCE = Map.of("producer_byte_rate", 1.0);
   private static final Map<String, Double> CONSUME = Map.of("consumer_byte_rate", 2.0);
 
+  private LinkDefinition link =
+      new LinkDefinition("east", "h:1", "", ".*", ".*", "", 0, true, false);
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(1);
 
   @BeforeEach
   void createLink() {
-    ask(new CreateLink(new LinkDefinition("east", "h:1", "", ".*", ".*", "", 0, true, false)));
+    ask(new CreateLink(link));
   }
 
   @Test
@@ -101,12 +109,54 @@ class AccessDifferenceTest {
 
     assertThat(follow(List.of(), Map.of(USER, CONSUME))).isEmpty();
     assertThat(
-            new AccessDifference(cluster.image, "east")
+            new AccessDifference(cluster.image, link)
                 .conflicts(new TreeMap<>(Map.of(USER, CONSUME))))
         .containsExactly(USER);
     ask(new CopyAccess("east", List.of(), List.of(), List.of(new ClientQuota(USER, CONSUME))));
 
     assertThat(quotas()).isEqualTo(PRODUCE);
+  }
+
+  @Test
+  void aReversedLinkTakesOverWhatItsSourceHasCopiedFromHere() {
+    ask(new DeleteLink("east"));
+    ask(new CreateAclRecords(List.of(ADA, BOB)));
+    ask(new AlterClientQuotas(List.of(new ClientQuotasChanged(USER, PRODUCE, List.of()))));
+    link = new LinkDefinition("east", "h:1", "", ".*", ".*", "", 0, true, true);
+    createLink();
+
+    follow(List.of(ADA), Map.of(USER, PRODUCE));
+    assertThat(follow(List.of(ADA), Map.of(USER, PRODUCE))).isEmpty();
+    follow(List.of(), Map.of(USER, CONSUME));
+
+    assertThat(acls()).containsExactly(BOB);
+    assertThat(quotas()).isEqualTo(CONSUME);
+  }
+
+  @Test
+  void copiedUsersFollowTheSourceAndLocalOnesStay() {
+    ScramRecord local = credential("bob", "own");
+    ask(new AlterScramCredentials(List.of(new ScramAlteration("bob", local.mechanism(), local))));
+
+    followUsers(credential("ada", "old"), credential("bob", "other"));
+    followUsers(credential("ada", "new"), credential("bob", "other"));
+    ask(
+        new CopyCredentials(
+            "east", List.of(CredentialName.of(local)), List.of(credential("bob", "late"))));
+    assertThat(ScramImage.of(cluster.image).all()).containsExactly(credential("ada", "new"), local);
+
+    followUsers();
+    assertThat(ScramImage.of(cluster.image).all()).containsExactly(local);
+  }
+
+  private void followUsers(ScramRecord... source) {
+    new AccessDifference(cluster.image, link)
+        .ofUsers(new TreeSet<>(Stream.of(source).map(CredentialName::of).toList()), List.of(source))
+        .forEach(this::ask);
+  }
+
+  private static ScramRecord credential(String user, String salt) {
+    return new ScramRecord(user, "SCRAM-SHA-256", salt, "", "", 4096);
   }
 
   @Test
@@ -124,7 +174,7 @@ class AccessDifferenceTest {
 
   private List<CopyAccess> follow(
       List<AclRecord> acls, Map<QuotaEntity, Map<String, Double>> quotas) {
-    AccessDifference difference = new AccessDifference(cluster.image, "east");
+    AccessDifference difference = new AccessDifference(cluster.image, link);
     List<CopyAccess> requests = new ArrayList<>(difference.ofAcls(new TreeSet<>(acls)));
     requests.addAll(difference.ofQuotas(new TreeMap<>(quotas)));
     requests.forEach(this::ask);

@@ -32,7 +32,9 @@ import dev.ritsem.broker.metadata.image.ClusterEvent.ClusterFormatted;
 import dev.ritsem.broker.metadata.image.ClusterEvent.ControllerElected;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
+import dev.ritsem.broker.metadata.link.AccessItem;
 import dev.ritsem.broker.metadata.link.ClusterLink;
+import dev.ritsem.broker.metadata.link.CredentialName;
 import dev.ritsem.broker.metadata.link.LinkEvent;
 import dev.ritsem.broker.metadata.link.Mirror;
 import dev.ritsem.broker.metadata.link.MirrorStop;
@@ -214,15 +216,16 @@ class MetadataSerializerTest {
                 + "736167667072656669786170717265706c69636174696f6e466163746f72026c636f7069"
                 + "6573416363657373f4687265766572736573f4ff65737461746566504155534544ffff"),
         Arguments.of(
-            new LinkEvent.AccessCopied("a", new AclRecord(2, 3, "t", "U:u", "*", 3, 3), null),
+            new LinkEvent.AccessCopied(
+                "a", AccessItem.of(new AclRecord(2, 3, "t", "U:u", "*", 3, 3))),
             "access-copied-1",
-            "bf646c696e6b61616361636cbf6c7265736f7572636554797065026b7061747465726e54"
+            "bf646c696e6b6161646974656dbf6361636cbf6c7265736f7572636554797065026b7061747465726e54"
                 + "797065036c7265736f757263654e616d656174697072696e636970616c63553a7564686f"
-                + "7374612a696f7065726174696f6e036a7065726d697373696f6e03ffff"),
+                + "7374612a696f7065726174696f6e036a7065726d697373696f6e03ffffff"),
         Arguments.of(
-            new LinkEvent.AccessReleased(null, new QuotaEntity("u", null, null)),
+            new LinkEvent.AccessReleased(AccessItem.of(new QuotaEntity("u", null, null))),
             "access-released-1",
-            "bf6571756f7461bf64757365726175ffff"),
+            "bf646974656dbf6571756f7461bf64757365726175ffffff"),
         Arguments.of(new LinkEvent.LinkDeleted("a"), "link-deleted-1", "bf646e616d656161ff"),
         Arguments.of(
             new LinkEvent.MirrorCreated(new Mirror(ID, "t", ID, 1, List.of())),
@@ -425,8 +428,10 @@ class MetadataSerializerTest {
                         new LinkDefinition("a", "h:1", "", ".*", ".*", "", 0, true, false),
                         LinkState.FOLLOWING)),
                 new LinkEvent.MirrorCreated(new Mirror(ID, "t", ID, 1, List.of())),
-                new LinkEvent.AccessCopied("a", new AclRecord(2, 3, "t", "U:u", "*", 3, 3), null),
-                new LinkEvent.AccessCopied("a", null, new QuotaEntity("", null, null))));
+                new LinkEvent.AccessCopied(
+                    "a", AccessItem.of(new AclRecord(2, 3, "t", "U:u", "*", 3, 3))),
+                new LinkEvent.AccessCopied("a", AccessItem.of(new QuotaEntity("", null, null))),
+                new LinkEvent.AccessCopied("a", AccessItem.of(new CredentialName("u", "m")))));
 
     Object read = serializer.fromBinary(serializer.toBinary(image), "image-1");
 

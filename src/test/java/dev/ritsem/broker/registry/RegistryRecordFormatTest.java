@@ -215,7 +215,7 @@ class RegistryRecordFormatTest {
 
   @Test
   void aTopicThatIsTooLargeIsNotLoaded() {
-    RegistryStateMachine machine = new RegistryStateMachine(10_000);
+    RegistryStateMachine machine = new RegistryStateMachine(10_000, () -> false);
     schema("rides-value", 1, 7, RIDE);
     RegistryRecordFormat format = new RegistryRecordFormat(SystemClock.INSTANCE);
     for (int version = 1; version < 10; version++) {

@@ -22,7 +22,7 @@ class RegistryStateMachineTest {
   private final StateMachineDriver<RegistryEvent, RegistryRequest<?>, RegistryStateMachine> driver =
       new StateMachineDriver<>(
           RegistryStateMachine.ENTITY,
-          entity -> new RegistryStateMachine(Long.MAX_VALUE),
+          entity -> new RegistryStateMachine(Long.MAX_VALUE, () -> false),
           new RegistryRecordFormat(new ManualClock(0)));
 
   private <R> Answer<CompletionStage<R>> tell(Function<RegistryState, RegistryDecision<R>> decide) {

@@ -70,11 +70,12 @@ abstract class LinkedNodes {
   }
 
   static ToolRun link(StartedNode node, String... arguments) {
+    return linkAt(node.bootstrapServers(), arguments);
+  }
+
+  static ToolRun linkAt(String servers, String... arguments) {
     return ToolRun.of(
-        Stream.of(
-                List.of("link"),
-                List.of(arguments),
-                List.of("--bootstrap-server", node.bootstrapServers()))
+        Stream.of(List.of("link"), List.of(arguments), List.of("--bootstrap-server", servers))
             .flatMap(List::stream)
             .toArray(String[]::new));
   }

@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.link.LinkEvent.LinkDeleted;
 import dev.ritsem.broker.metadata.link.LinkEvent.MirrorStopped;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
 import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
+import dev.ritsem.broker.metadata.link.LinkRequest.CopyCredentials;
 import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.DeleteLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.FollowSource;
@@ -51,7 +52,12 @@ public final class LinkControl implements SubjectControl {
     decisions.on(ChangeLinkState.class, LinkControl::changeState);
     decisions.on(DeleteLink.class, (image, request) -> counted(delete(image, request.name())));
     decisions.on(FollowSource.class, this::follow);
-    decisions.on(CopyAccess.class, (image, request) -> counted(copyAccess(image, request)));
+    decisions.on(
+        CopyAccess.class,
+        (image, request) -> counted(new AccessDecisions(image, request.link()).of(request)));
+    decisions.on(
+        CopyCredentials.class,
+        (image, request) -> counted(new AccessDecisions(image, request.link()).of(request)));
     decisions.on(NoteCaughtUp.class, (image, request) -> counted(caughtUp(image, request)));
     decisions.on(StopMirror.class, (image, request) -> counted(stop(image, request)));
   }
@@ -121,12 +127,6 @@ public final class LinkControl implements SubjectControl {
               .formatted(name, mirrors.getFirst().topic().name()));
     }
     return List.of(new LinkDeleted(name));
-  }
-
-  private static List<MetadataEvent> copyAccess(ClusterImage image, CopyAccess request) {
-    return LinksImage.of(image).requireFollowing(request.link()).definition().copiesAccess()
-        ? AccessDecisions.of(image, request)
-        : List.of();
   }
 
   private ControllerResult<List<RefusedTopic>> follow(

@@ -1,17 +1,11 @@
 package dev.ritsem.broker.metadata.link;
 
 import dev.ritsem.base.TopicId;
-import dev.ritsem.broker.metadata.access.AclEvent.AclCreated;
-import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.image.CborFields;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.EventFormat;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
-import dev.ritsem.broker.metadata.quota.ClientQuotasChanged;
-import dev.ritsem.broker.metadata.quota.QuotaEntity;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** A change of links or mirrors. */
 public interface LinkEvent extends MetadataEvent {
@@ -102,12 +96,11 @@ public interface LinkEvent extends MetadataEvent {
     }
   }
 
-  /** A link has created an ACL, or the quotas of an entity: one of the two. */
-  record AccessCopied(String link, @Nullable AclRecord acl, @Nullable QuotaEntity quota)
-      implements LinkEvent {
+  /** A link has created an item, or taken it over. */
+  record AccessCopied(String link, AccessItem item) implements LinkEvent {
     @Override
     public long storedBytesMax() {
-      return CborFields.bytesMax(link) + bytesMaxOf(acl, quota);
+      return CborFields.bytesMax(link) + item.storedBytesMax();
     }
 
     @Override
@@ -117,23 +110,15 @@ public interface LinkEvent extends MetadataEvent {
   }
 
   /** A link has deleted what it had {@linkplain AccessCopied created}. */
-  record AccessReleased(@Nullable AclRecord acl, @Nullable QuotaEntity quota) implements LinkEvent {
+  record AccessReleased(AccessItem item) implements LinkEvent {
     @Override
     public long storedBytesMax() {
-      return bytesMaxOf(acl, quota);
+      return item.storedBytesMax();
     }
 
     @Override
     public LinksImage applyTo(LinksImage links) {
-      return links.with(links.access().without(this));
+      return links.with(links.access().without(item));
     }
-  }
-
-  private static long bytesMaxOf(@Nullable AclRecord acl, @Nullable QuotaEntity quota) {
-    return FIELDS_BYTES_MAX
-        + (acl == null ? 0 : new AclCreated(acl).storedBytesMax())
-        + (quota == null
-            ? 0
-            : new ClientQuotasChanged(quota, Map.of(), List.of()).storedBytesMax());
   }
 }

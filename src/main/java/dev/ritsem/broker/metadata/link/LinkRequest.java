@@ -2,6 +2,7 @@ package dev.ritsem.broker.metadata.link;
 
 import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.metadata.access.AclRecord;
+import dev.ritsem.broker.metadata.access.ScramRecord;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.quota.ClientQuota;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
@@ -71,4 +72,8 @@ public sealed interface LinkRequest<R> extends ControllerRequest<R> {
       return !granted.isEmpty() || quotas.stream().anyMatch(one -> !one.values().isEmpty());
     }
   }
+
+  /** The same for the credentials of users. */
+  record CopyCredentials(String link, List<CredentialName> removed, List<ScramRecord> set)
+      implements LinkRequest<Integer> {}
 }

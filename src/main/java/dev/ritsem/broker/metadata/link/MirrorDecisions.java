@@ -1,5 +1,6 @@
 package dev.ritsem.broker.metadata.link;
 
+import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
@@ -48,8 +49,10 @@ record MirrorDecisions(
     Mirror mirror = LinksImage.of(image).mirrors().get(topic.id());
     if (mirror == null || !MirrorTopics.linkOf(topic).equals(link.name())) {
       throw WireException.invalidRequest(
-          "This cluster has another topic named %s. Delete it to mirror the source's."
-              .formatted(topic.name()));
+          topic.name().equals(SystemTopics.SCHEMAS)
+              ? "This cluster has schemas of its own, whose IDs would collide. Delete its topic, or create the link with a pattern that does not match it."
+              : "This cluster has another topic named %s. Delete it to mirror the source's."
+                  .formatted(topic.name()));
     }
     if (!mirror.sourceId().equals(source.id())) {
       throw WireException.invalidRequest(

@@ -46,12 +46,14 @@ final class SchemasTopic {
   }
 
   /**
-   * Rejects a deletion that was not prepared.
+   * Rejects a deletion that was not prepared. A mirror is copied again.
    *
    * @throws WireException POLICY_VIOLATION
    */
   static void checkDeletion(TopicImage topic) {
-    if (topic.name().equals(SystemTopics.SCHEMAS) && isCompacted(topic.configs())) {
+    if (topic.name().equals(SystemTopics.SCHEMAS)
+        && isCompacted(topic.configs())
+        && MirrorTopics.linkOf(topic).isEmpty()) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
           ("%s stores the schema registry's schemas, and records cannot be read without"

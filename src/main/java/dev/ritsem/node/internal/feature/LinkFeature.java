@@ -11,6 +11,7 @@ import dev.ritsem.broker.metadata.link.LinkRequest;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
 import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.DeleteLink;
+import dev.ritsem.broker.security.access.AccessSettings;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class LinkFeature implements Feature {
                 node.cluster().brokers(),
                 node.cluster().lease(),
                 sources.apply(node),
+                AccessSettings.superUsers(node.settings()),
                 node.blockingIo(),
                 node.clock(),
                 node.timers(),
@@ -76,6 +78,7 @@ public final class LinkFeature implements Feature {
                 running
                     .fenceSource(change.name(), change.isFenced())
                     .thenApply(done -> new RitsemCalls.Empty()))
+        .add(RitsemCalls.EXPORT_CREDENTIALS, empty -> running.exportCredentials())
         .add(RitsemCalls.DESCRIBE_FENCES, empty -> running.describeFences())
         .addAsync(RitsemCalls.VERIFY_MIRROR, (at, user) -> running.verify(at));
     node.metrics().add(new LinkMetrics(running));

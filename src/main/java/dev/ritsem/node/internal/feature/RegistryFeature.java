@@ -8,6 +8,9 @@ import dev.ritsem.broker.coordinator.CoordinatorSettings;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
 import dev.ritsem.broker.coordinator.StateMachineFactories;
 import dev.ritsem.broker.http.registry.RegistryRoutes;
+import dev.ritsem.broker.metadata.topic.MirrorTopics;
+import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.registry.NodeRegistry;
 import dev.ritsem.broker.registry.RegisteredSchemas;
 import dev.ritsem.broker.registry.RegistryEnvelopeHandler;
@@ -80,7 +83,7 @@ public final class RegistryFeature implements Feature {
             new CoordinatorSettings(topic, Compression.NONE, LOAD_BUFFER_BYTES, APPEND_TIMEOUT_MS),
             new RegistryRecordFormat(node.clock()),
             StateMachineFactories.always(
-                entity -> new RegistryStateMachine(COPIED_PART * bytesMax)));
+                entity -> new RegistryStateMachine(COPIED_PART * bytesMax, () -> isMirror(node))));
     node.shutdown().onUnbind("schema registry", states::close);
     NodeRegistry registry =
         new NodeRegistry(
@@ -116,5 +119,10 @@ public final class RegistryFeature implements Feature {
             Integer.toString(Math.min(2, replicas)),
             "unclean.leader.election.enable",
             "false"));
+  }
+
+  private static boolean isMirror(NodeContext node) {
+    TopicImage topic = TopicsImage.of(node.images().current()).find(NodeRegistry.TOPIC);
+    return topic != null && !MirrorTopics.linkOf(topic).isEmpty();
   }
 }

@@ -17,6 +17,7 @@ import dev.ritsem.broker.metadata.controller.ControllerSettings;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
+import dev.ritsem.broker.metadata.link.LinkRequest.CopyCredentials;
 import dev.ritsem.broker.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
 import dev.ritsem.broker.metadata.telemetry.ClientMetricsRequest.AlterClientMetrics;
 import dev.ritsem.broker.metadata.token.DelegationTokenRequest.CreateDelegationToken;
@@ -123,6 +124,7 @@ record MetadataGrowth(long bytes, long replicaBytes, boolean isAdministration) {
               false);
       case CreateDelegationToken create -> of(List.of(create.token()), false);
       case CopyAccess copy when copy.addsAny() -> of(List.of(copy), false);
+      case CopyCredentials copy when !copy.set().isEmpty() -> of(List.of(copy), false);
       case CreateAclRecords create -> of(create.acls(), true);
       case AlterClientQuotas alter ->
           of(alter.changes().stream().filter(one -> !one.set().isEmpty()).toList(), true);

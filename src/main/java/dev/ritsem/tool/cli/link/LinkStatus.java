@@ -4,6 +4,7 @@ import dev.ritsem.client.Admin;
 import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.client.admin.LinkDescription.MirrorPartition;
 import dev.ritsem.tool.cli.command.ExitCode;
+import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.JsonObject;
@@ -80,7 +81,8 @@ final class LinkStatus {
             (problem, partitions) -> lines.add("%s: %s.".formatted(names(partitions), problem)));
     if (link.partitions().stream().anyMatch(MirrorPartition::isStopped)) {
       lines.add(
-          "A stopped partition keeps its records. To copy its topic again from the beginning, delete the mirror topic.");
+          "A stopped partition keeps its records. To copy its topic again from the beginning, see '%s'."
+              .formatted(Launcher.commandLine("link", "resync", link.link().name())));
     }
     link.partitions().stream()
         .filter(one -> one.missedRecords() > 0)

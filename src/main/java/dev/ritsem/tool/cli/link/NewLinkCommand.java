@@ -53,7 +53,7 @@ abstract class NewLinkCommand extends NamedLinkCommand {
   @Option(
       names = "--access",
       description =
-          "Also copy all ACLs and client quotas. The source's administrators can then grant access to this cluster.")
+          "Also copy all ACLs, client quotas and users. The source's administrators can then grant access to this cluster.")
   private boolean copiesAccess;
 
   abstract CompletionStage<Done> create(Admin admin, NewLink link);

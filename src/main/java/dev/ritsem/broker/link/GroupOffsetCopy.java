@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -63,10 +66,12 @@ final class GroupOffsetCopy {
   /**
    * The offsets by group.
    *
+   * @param shareGroups those whose offsets are start offsets
    * @param unstable the groups for which an open transaction has further ones
    */
   record Read(
       SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> offsets,
+      Set<String> shareGroups,
       Set<String> unstable) {}
 
   GroupOffsetCopy(LinkDefinition link, Executor thread, SourceCluster source, ClusterClient here) {
@@ -83,7 +88,7 @@ final class GroupOffsetCopy {
    * @param requireStable leaves out the partitions for which a transaction has an offset (KIP-447)
    */
   CompletionStage<Read> read(Set<TopicPartition> mirrors, boolean requireStable) {
-    Read all = new Read(new TreeMap<>(), new TreeSet<>());
+    Read all = new Read(new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
     return source
         .ask(cluster ->
             cluster.atAll(
@@ -92,32 +97,78 @@ final class GroupOffsetCopy {
             listed ->
                 InTurn.each(
                     List.copyOf(new TreeMap<>(listed).entrySet()),
-                    coordinator ->
-                        InTurn.each(
-                            ClusterClient.parts(
-                                selected(coordinator.getValue()), GROUPS_PER_REQUEST_MAX),
-                            groups ->
-                                fetch(new BrokerId(coordinator.getKey()), groups, requireStable)
-                                    .thenAcceptAsync(
-                                        response ->
-                                            response
-                                                .groups()
-                                                .forEach(group -> add(group, mirrors, all)),
-                                        thread),
-                            thread),
+                    one ->
+                        read(
+                            new BrokerId(one.getKey()),
+                            one.getValue(),
+                            mirrors,
+                            requireStable,
+                            all),
                     thread),
             thread)
         .thenApply(done -> all);
   }
 
-  /** Share groups have no offsets. */
-  private List<String> selected(List<ListedGroup> groups) {
-    return groups.stream()
-        .filter(group -> !group.protocolType().equals("share"))
-        .map(ListedGroup::groupId)
-        .filter(pattern::matches)
-        .sorted()
-        .toList();
+  private CompletionStage<Void> read(
+      BrokerId coordinator,
+      List<ListedGroup> listed,
+      Set<TopicPartition> mirrors,
+      boolean requireStable,
+      Read all) {
+    return InTurn.each(
+            selected(listed, /* areShareGroups= */ false),
+            groups ->
+                fetch(coordinator, groups, requireStable)
+                    .thenAcceptAsync(
+                        response -> response.groups().forEach(group -> add(group, mirrors, all)),
+                        thread),
+            thread)
+        .thenCompose(done ->
+            InTurn.each(
+                selected(listed, /* areShareGroups= */ true),
+                groups -> readShares(coordinator, groups, mirrors, all),
+                thread));
+  }
+
+  /** In parts for one request each. */
+  private List<List<String>> selected(List<ListedGroup> groups, boolean areShareGroups) {
+    return ClusterClient.parts(
+        groups.stream()
+            .filter(group -> group.protocolType().equals("share") == areShareGroups)
+            .map(ListedGroup::groupId)
+            .filter(pattern::matches)
+            .sorted()
+            .toList(),
+        GROUPS_PER_REQUEST_MAX);
+  }
+
+  private CompletionStage<Void> readShares(
+      BrokerId coordinator, List<String> groups, Set<TopicPartition> mirrors, Read all) {
+    return source
+        .ask(cluster ->
+            cluster.at(
+                coordinator,
+                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                ShareOffsets.describe(groups),
+                DescribeShareGroupOffsetsResponseData.class))
+        .thenAcceptAsync(
+            response ->
+                response
+                    .groups()
+                    .forEach(group -> {
+                      String name = link.prefix() + group.groupId();
+                      all.shareGroups().add(name);
+                      ShareOffsets.in(group, partition -> mirrors.contains(mirrorOf(partition)))
+                          .forEach((partition, offset) ->
+                              all.offsets()
+                                  .computeIfAbsent(name, first -> new TreeMap<>())
+                                  .put(mirrorOf(partition), new OffsetAndMetadata(offset)));
+                    }),
+            thread);
+  }
+
+  private TopicPartition mirrorOf(TopicPartition partition) {
+    return new TopicPartition(link.prefix() + partition.topic(), partition.partition());
   }
 
   private CompletionStage<OffsetFetchResponseData> fetch(
@@ -208,7 +259,12 @@ final class GroupOffsetCopy {
               offsets.keySet().removeAll(failures.keySet());
               committed =
                   new RestorePoint(
-                      point.timeMs(), point.timeMs(), offsets, new TreeMap<>(), point.mirrors());
+                      point.timeMs(),
+                      point.timeMs(),
+                      offsets,
+                      point.shareGroups(),
+                      new TreeMap<>(),
+                      point.mirrors());
               allCommittedMs = commitsAll ? point.timeMs() : allCommittedMs;
               return failures.entrySet().stream()
                   .map(one ->
@@ -237,13 +293,15 @@ final class GroupOffsetCopy {
               found
                   .values()
                   .forEach((group, coordinator) ->
-                      requests(group, point)
-                          .forEach(request ->
+                      inRequests(group, point)
+                          .forEach(offsets ->
                               commits.add(
-                                  here.brokers()
-                                      .send(coordinator, ApiKeys.OFFSET_COMMIT, request, WITH_NAMES)
-                                      .thenApply(response ->
-                                          refusalIn((OffsetCommitResponseData) response))
+                                  send(
+                                          coordinator,
+                                          group,
+                                          point.shareGroups().contains(group),
+                                          offsets)
+                                      .thenApply(GroupOffsetCopy::refusalIn)
                                       .exceptionally(
                                           failure -> Optional.of(SourceCluster.reason(failure)))
                                       .thenAcceptAsync(
@@ -257,36 +315,69 @@ final class GroupOffsetCopy {
   }
 
   /** An offset past the end would skip the records that are written there after a promotion. */
-  private static List<OffsetCommitRequestData> requests(String group, RestorePoint point) {
-    List<OffsetCommitRequestTopic> entries = new ArrayList<>();
+  private static List<List<Map.Entry<TopicPartition, OffsetAndMetadata>>> inRequests(
+      String group, RestorePoint point) {
+    List<Map.Entry<TopicPartition, OffsetAndMetadata>> entries = new ArrayList<>();
     Objects.requireNonNull(point.offsets().get(group))
-        .forEach((partition, offset) ->
-            entries.add(
-                new OffsetCommitRequestTopic()
-                    .setName(partition.topic())
-                    .setPartitions(
-                        List.of(
-                            new OffsetCommitRequestPartition()
-                                .setPartitionIndex(partition.partition())
-                                .setCommittedOffset(
-                                    Math.min(
-                                        offset.offset(),
-                                        Objects.requireNonNull(point.ends().get(partition))))
-                                .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
-                                .setCommittedMetadata(offset.metadata())))));
-    return ClusterClient.parts(entries, PARTITIONS_PER_COMMIT_MAX).stream()
-        .map(some -> new OffsetCommitRequestData().setGroupId(group).setTopics(some))
-        .toList();
+        .forEach((partition, offset) -> {
+          long end = Objects.requireNonNull(point.ends().get(partition));
+          entries.add(
+              Map.entry(
+                  partition,
+                  new OffsetAndMetadata(
+                      Math.min(offset.offset(), end), offset.leaderEpoch(), offset.metadata())));
+        });
+    return ClusterClient.parts(entries, PARTITIONS_PER_COMMIT_MAX);
   }
 
-  private static Optional<String> refusalIn(OffsetCommitResponseData response) {
-    return response.topics().stream()
-        .flatMap(topic -> topic.partitions().stream())
-        .map(partition -> Errors.forCode(partition.errorCode()))
+  /** Completes with the error codes. */
+  private CompletionStage<Stream<Short>> send(
+      BrokerId coordinator,
+      String group,
+      boolean isShareGroup,
+      List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets) {
+    if (isShareGroup) {
+      return here.at(
+              coordinator,
+              ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+              ShareOffsets.alter(group, offsets),
+              AlterShareGroupOffsetsResponseData.class)
+          .thenApply(ShareOffsets::errorsIn);
+    }
+    OffsetCommitRequestData request =
+        new OffsetCommitRequestData()
+            .setGroupId(group)
+            .setTopics(offsets.stream().map(GroupOffsetCopy::toCommit).toList());
+    return here.brokers()
+        .send(coordinator, ApiKeys.OFFSET_COMMIT, request, WITH_NAMES)
+        .thenApply(response ->
+            ((OffsetCommitResponseData) response)
+                .topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .map(partition -> partition.errorCode()));
+  }
+
+  private static OffsetCommitRequestTopic toCommit(
+      Map.Entry<TopicPartition, OffsetAndMetadata> entry) {
+    OffsetAndMetadata offset = entry.getValue();
+    return new OffsetCommitRequestTopic()
+        .setName(entry.getKey().topic())
+        .setPartitions(
+            List.of(
+                new OffsetCommitRequestPartition()
+                    .setPartitionIndex(entry.getKey().partition())
+                    .setCommittedOffset(offset.offset())
+                    .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(-1))
+                    .setCommittedMetadata(offset.metadata())));
+  }
+
+  private static Optional<String> refusalIn(Stream<Short> errorCodes) {
+    return errorCodes
+        .map(Errors::forCode)
         .filter(error -> error != Errors.NONE)
         .findFirst()
         .map(error ->
-            error == Errors.UNKNOWN_MEMBER_ID
+            error == Errors.UNKNOWN_MEMBER_ID || error == Errors.NON_EMPTY_GROUP
                 ? "It has members in this cluster."
                 : error.message());
   }

@@ -359,7 +359,12 @@ final class LinkSync {
                     .thenApply(ends ->
                         new Reading(
                             new RestorePoint(
-                                timeMs, node.clock().nowMs(), read.offsets(), ends, mirrors),
+                                timeMs,
+                                node.clock().nowMs(),
+                                read.offsets(),
+                                read.shareGroups(),
+                                ends,
+                                mirrors),
                             read.unstable().size())),
             thread);
   }

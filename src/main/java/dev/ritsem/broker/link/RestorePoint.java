@@ -3,6 +3,7 @@ package dev.ritsem.broker.link;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
@@ -13,6 +14,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
  *
  * @param timeMs when the reading began, and {@code readMs} when it ended
  * @param offsets by group, for partitions with the names of their mirrors
+ * @param shareGroups the groups whose offsets are start offsets
  * @param ends the high watermarks, likewise
  * @param mirrors the IDs of those topics, because a mirror that is deleted and copied again lacks
  *     the records
@@ -21,6 +23,7 @@ record RestorePoint(
     long timeMs,
     long readMs,
     SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> offsets,
+    Set<String> shareGroups,
     SortedMap<TopicPartition, Long> ends,
     Map<String, TopicId> mirrors) {
   boolean hasStateOf(RestorePoint other) {

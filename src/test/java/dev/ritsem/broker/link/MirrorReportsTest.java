@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.wire.calls.LinksReport.Progress;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class MirrorReportsTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
   private static final RestorePoint POINT =
-      new RestorePoint(1_000, 1_100, new TreeMap<>(), new TreeMap<>(Map.of(ORDERS, 98L)), Map.of());
+      new RestorePoint(
+          1_000, 1_100, new TreeMap<>(), Set.of(), new TreeMap<>(Map.of(ORDERS, 98L)), Map.of());
 
   @Test
   void itNeedsTheEndAndALaterConfirmation() {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -127,6 +128,25 @@ class LinkToolsTest extends LinkedNodes {
 
       assertThat(to.listConsumerGroupOffsets("g").partitionsToOffsetAndMetadata().get())
           .containsEntry(ORDERS, new OffsetAndMetadata(1));
+    }
+  }
+
+  @Test
+  void shareGroupsKeepTheirStartOffsets() throws Exception {
+    write(source, "done");
+    write(source, "waiting");
+    try (Admin from = admin(source);
+        Admin to = admin(target)) {
+      from.alterShareGroupOffsets("workers", Map.of(ORDERS, 1L)).all().get();
+      create();
+
+      assertThat(link("switch", "east").out()).contains("1 group");
+
+      assertThat(
+              to.listShareGroupOffsets(Map.of("workers", new ListShareGroupOffsetsSpec()))
+                  .partitionsToOffsetInfo("workers")
+                  .get())
+          .hasEntrySatisfying(ORDERS, info -> assertThat(info.startOffset()).isOne());
     }
   }
 

@@ -30,6 +30,7 @@ abstract class LinkedNodes {
   static final TopicPartition ORDERS = new TopicPartition("orders", 0);
   private static final String[] SMALL = {
     "offsets.topic.num.partitions=1",
+    "share.coordinator.state.topic.num.partitions=1",
     "transaction.state.log.num.partitions=1",
     "ritsem.link.sync.interval.ms=100",
     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",

@@ -2,6 +2,7 @@ package dev.ritsem.broker.link;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopicCollection;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
@@ -61,22 +63,22 @@ final class ShareOffsets {
 
   static AlterShareGroupOffsetsRequestData alter(
       String group, List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets) {
-    AlterShareGroupOffsetsRequestData request =
-        new AlterShareGroupOffsetsRequestData().setGroupId(group);
-    for (Map.Entry<TopicPartition, OffsetAndMetadata> one : offsets) {
-      AlterShareGroupOffsetsRequestTopic topic = request.topics().find(one.getKey().topic());
-      if (topic == null) {
-        topic = new AlterShareGroupOffsetsRequestTopic().setTopicName(one.getKey().topic());
-        request.topics().add(topic);
-      }
-      topic
-          .partitions()
-          .add(
-              new AlterShareGroupOffsetsRequestPartition()
-                  .setPartitionIndex(one.getKey().partition())
-                  .setStartOffset(one.getValue().offset()));
-    }
-    return request;
+    Map<String, AlterShareGroupOffsetsRequestTopic> topics = new TreeMap<>();
+    offsets.forEach(one ->
+        topics
+            .computeIfAbsent(
+                one.getKey().topic(),
+                name -> new AlterShareGroupOffsetsRequestTopic().setTopicName(name))
+            .partitions()
+            .add(
+                new AlterShareGroupOffsetsRequestPartition()
+                    .setPartitionIndex(one.getKey().partition())
+                    .setStartOffset(one.getValue().offset())));
+    return new AlterShareGroupOffsetsRequestData()
+        .setGroupId(group)
+        .setTopics(
+            KeyedCollections.of(
+                List.copyOf(topics.values()), AlterShareGroupOffsetsRequestTopicCollection::new));
   }
 
   static Stream<Short> errorsIn(AlterShareGroupOffsetsResponseData response) {

@@ -16,6 +16,7 @@ import dev.ritsem.wire.calls.LinkComparison.Fence;
 import dev.ritsem.wire.calls.LinkConfigs;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.calls.RitsemCalls.FencesReport;
+import dev.ritsem.wire.protocol.KeyedCollections;
 import dev.ritsem.wire.routing.ClusterClient;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +33,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -83,22 +86,23 @@ final class SourceFence {
   }
 
   private static IncrementalAlterConfigsRequestData request(List<String> topics, boolean isFenced) {
-    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    for (String topic : topics) {
-      AlterConfigsResource resource =
-          new AlterConfigsResource()
-              .setResourceType(ConfigResource.Type.TOPIC.id())
-              .setResourceName(topic);
-      resource
-          .configs()
-          .add(
-              new AlterableConfig()
-                  .setName(LinkConfigs.FENCED)
-                  .setConfigOperation((isFenced ? OpType.SET : OpType.DELETE).id())
-                  .setValue(isFenced ? "true" : null));
-      request.resources().add(resource);
-    }
-    return request;
+    return new IncrementalAlterConfigsRequestData()
+        .setResources(
+            KeyedCollections.of(
+                topics.stream().map(topic -> change(topic, isFenced)).toList(),
+                AlterConfigsResourceCollection::new));
+  }
+
+  private static AlterConfigsResource change(String topic, boolean isFenced) {
+    AlterableConfig config =
+        new AlterableConfig()
+            .setName(LinkConfigs.FENCED)
+            .setConfigOperation((isFenced ? OpType.SET : OpType.DELETE).id())
+            .setValue(isFenced ? "true" : null);
+    return new AlterConfigsResource()
+        .setResourceType(ConfigResource.Type.TOPIC.id())
+        .setResourceName(topic)
+        .setConfigs(KeyedCollections.of(List.of(config), AlterableConfigCollection::new));
   }
 
   private static void requireSuccess(IncrementalAlterConfigsResponseData response) {

@@ -170,7 +170,8 @@ final class SourceTopics {
   private List<String> notices(MetadataResponseData metadata) {
     boolean omitsSchemas =
         link.prefix().isEmpty()
-            && metadata.topics().find(SystemTopics.SCHEMAS) != null
+            && metadata.topics().stream()
+                .anyMatch(topic -> SystemTopics.SCHEMAS.equals(topic.name()))
             && !pattern.matches(SystemTopics.SCHEMAS);
     return omitsSchemas
         ? List.of(

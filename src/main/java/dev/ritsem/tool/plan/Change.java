@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One change of a cluster.
  *
  * @param round of the changes of one step, those of a lower round end before
- * @param name of the topic, user, subject or connector
+ * @param name of the topic, user, subject, connector or link
  * @param deletes what has to be allowed for it
  * @param warning what else follows from it; null for nothing
  * @param place the document that asks for it; null if its absence does
@@ -46,6 +46,8 @@ public record Change(
     CREATE_CONNECTOR("create connector"),
     CHANGE_CONNECTOR("change settings of connector"),
     CHANGE_CONNECTOR_STATE("change the state of connector"),
+    CREATE_LINK("create link"),
+    CHANGE_LINK_STATE("change the state of link"),
     REMOVE_ACLS("remove ACLs of user"),
     DELETE_TOPIC("delete topic");
 

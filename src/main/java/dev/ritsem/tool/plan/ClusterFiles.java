@@ -27,8 +27,8 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Reads files with KafkaTopic, KafkaUser, KafkaConnector and SchemaRegistrySubject documents, also
- * those of {@code kubectl get -o yaml}. All errors are found together.
+ * Reads files with KafkaTopic, KafkaUser, KafkaConnector, SchemaRegistrySubject and Link documents,
+ * also those of {@code kubectl get -o yaml}. All errors are found together.
  */
 public final class ClusterFiles {
   /** The name of standard input among files. */
@@ -64,6 +64,8 @@ public final class ClusterFiles {
   private final SortedMap<String, WantedUser> users = new TreeMap<>();
   private final SortedMap<String, WantedSchema> schemas = new TreeMap<>();
   private final SortedMap<String, WantedConnector> connectors = new TreeMap<>();
+
+  private final SortedMap<String, WantedLink> links = new TreeMap<>();
 
   /** Other documents, by kind. */
   private final Map<String, Integer> skipped = new TreeMap<>();
@@ -104,7 +106,8 @@ public final class ClusterFiles {
     List<String> notices = new ArrayList<>();
     files.skipped.forEach((kind, count) ->
         notices.add("Not compared: %s documents of kind %s".formatted(count, kind)));
-    return new WantedCluster(files.topics, files.users, files.schemas, files.connectors, notices);
+    return new WantedCluster(
+        files.topics, files.users, files.schemas, files.connectors, files.links, notices);
   }
 
   private void readPath(String path) throws IOException {
@@ -216,7 +219,10 @@ public final class ClusterFiles {
     String kind = document.required("kind");
     String api = document.required("apiVersion");
     boolean schema = api.startsWith(SubjectDocument.API) && kind.equals(SubjectDocument.KIND);
-    if ((!schema && !api.startsWith(API)) || OTHERS.contains(kind)) {
+    if (api.startsWith(LinkDocument.API)) {
+      document.word("kind", Set.of(LinkDocument.KIND));
+      add(links, LinkDocument.read(document), WantedLink::name, WantedLink::place);
+    } else if ((!schema && !api.startsWith(API)) || OTHERS.contains(kind)) {
       skipped.merge(kind + " in " + api, 1, Integer::sum);
     } else if (schema) {
       add(

@@ -1,5 +1,6 @@
 package dev.ritsem.tool.plan;
 
+import dev.ritsem.client.admin.NewLink;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +49,10 @@ interface ClusterWriter {
   CompletionStage<?> putConnector(String name, Map<String, String> config);
 
   CompletionStage<?> setConnectorState(String name, WantedConnector.State state);
+
+  CompletionStage<?> createLink(NewLink link);
+
+  CompletionStage<?> setLinkPaused(String name, boolean isPaused);
 
   /** Sets quotas of a user; null removes one. */
   CompletionStage<?> setQuotas(String user, Map<String, @Nullable Double> quotas);

@@ -1,6 +1,7 @@
 package dev.ritsem.tool.plan;
 
 import dev.ritsem.base.Sha256;
+import dev.ritsem.client.admin.LinkDescription;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -79,6 +81,7 @@ public final class DocumentWriter {
     writer.topics();
     writer.users();
     writer.connectors();
+    writer.links();
     schemas.forEach(writer::schema);
     return new Documents(writer.documents, writer.notices);
   }
@@ -86,6 +89,9 @@ public final class DocumentWriter {
   private void topics() {
     List<String> left = new ArrayList<>();
     for (PresentTopic topic : cluster.topics().values()) {
+      if (topic.isMirror()) {
+        continue;
+      }
       if (!TopicComparison.isProtected(topic.name())) {
         topic(topic);
       } else if (!TopicComparison.isInternal(topic.name())) {
@@ -188,6 +194,18 @@ public final class DocumentWriter {
     });
   }
 
+  /** A link stands for its mirror topics. */
+  private void links() {
+    Objects.requireNonNullElse(cluster.links(), Map.<String, LinkDescription>of())
+        .forEach((name, link) -> {
+          if (link.state() != LinkDescription.State.PROMOTED) {
+            Map<String, Object> spec = LinkDocument.write(link.link());
+            spec.put("state", LinkComparison.state(link.state() == LinkDescription.State.PAUSED));
+            add("links/", LinkDocument.KIND, name, LinkDocument.NAME, spec);
+          }
+        });
+  }
+
   private void schema(String subject, Map<String, Object> spec) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("apiVersion", SubjectDocument.API + "v1");
@@ -206,7 +224,7 @@ public final class DocumentWriter {
   private void add(
       String directory, String kind, String name, String nameField, Map<String, Object> spec) {
     Map<String, Object> document = new LinkedHashMap<>();
-    document.put("apiVersion", API);
+    document.put("apiVersion", kind.equals(LinkDocument.KIND) ? LinkDocument.API + "v1" : API);
     document.put("kind", kind);
     String allowed = allowed(name);
     document.put("metadata", Map.of("name", allowed));

@@ -3,6 +3,7 @@ package dev.ritsem.tool.plan;
 import static dev.ritsem.tool.plan.AdminAnswers.get;
 
 import dev.ritsem.client.Admin;
+import dev.ritsem.client.admin.NewLink;
 import dev.ritsem.client.admin.Reassignment;
 import dev.ritsem.client.internal.diagnostics.ReplicationFactor;
 import java.util.ArrayList;
@@ -134,6 +135,19 @@ public final class KafkaClusterWriter implements ClusterWriter {
   @Override
   public CompletionStage<?> setConnectorState(String name, WantedConnector.State state) {
     return checking ? DONE : connect.setState(name, state);
+  }
+
+  @Override
+  public CompletionStage<?> createLink(NewLink link) {
+    return checking ? DONE : admin.createLink(link);
+  }
+
+  @Override
+  public CompletionStage<?> setLinkPaused(String name, boolean isPaused) {
+    if (checking) {
+      return DONE;
+    }
+    return isPaused ? admin.pauseLink(name) : admin.resumeLink(name);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.ritsem.tool.plan;
 
+import dev.ritsem.client.admin.LinkDescription;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param subjects of the schema registry, by name; only those that files name. Null if there is no
  *     registry
  * @param connectors of Kafka Connect, by name; null if no worker runs
+ * @param links by name; null for Apache Kafka
  */
 public record PresentCluster(
     SortedMap<String, PresentTopic> topics,
@@ -23,4 +25,5 @@ public record PresentCluster(
     Map<String, Map<String, Double>> quotas,
     @Nullable Set<AclBinding> acls,
     @Nullable Map<String, PresentSubject> subjects,
-    @Nullable Map<String, PresentConnector> connectors) {}
+    @Nullable Map<String, PresentConnector> connectors,
+    @Nullable Map<String, LinkDescription> links) {}

@@ -4,6 +4,8 @@ import static dev.ritsem.tool.plan.AdminAnswers.get;
 import static dev.ritsem.tool.plan.AdminAnswers.read;
 
 import dev.ritsem.client.Admin;
+import dev.ritsem.client.admin.LinkDescription;
+import dev.ritsem.wire.calls.LinkConfigs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -57,7 +59,8 @@ public final class PresentClusterReader {
         quotas(),
         acls(),
         Map.of(),
-        connect.present());
+        connect.present(),
+        links());
   }
 
   /**
@@ -82,7 +85,8 @@ public final class PresentClusterReader {
         users.stream().anyMatch(user -> user.quotas() != null) ? quotas() : Map.of(),
         users.stream().anyMatch(user -> user.acls() != null) ? acls() : Set.of(),
         subjects(wanted.schemas()),
-        wanted.connectors().isEmpty() ? Map.of() : connect.present());
+        wanted.connectors().isEmpty() ? Map.of() : connect.present(),
+        wanted.links().isEmpty() ? Map.of() : links());
   }
 
   /** Null for Apache Kafka, which has no registry. */
@@ -92,6 +96,17 @@ public final class PresentClusterReader {
       SchemaGraph files = new SchemaGraph(wanted);
       wanted.forEach((subject, schema) -> subjects.put(subject, schemas.present(schema, files)));
       return subjects;
+    } catch (UnsupportedVersionException e) {
+      return null;
+    }
+  }
+
+  private @Nullable Map<String, LinkDescription> links() {
+    try {
+      Map<String, LinkDescription> links = new TreeMap<>();
+      read("the links", "DescribeConfigs on the cluster", admin.describeLinks())
+          .forEach(one -> links.put(one.link().name(), one));
+      return links;
     } catch (UnsupportedVersionException e) {
       return null;
     }
@@ -141,7 +156,8 @@ public final class PresentClusterReader {
     for (ConfigEntry entry : config.entries()) {
       if (entry.value() != null) {
         inForce.put(entry.name(), entry.value());
-        if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+        if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+            && !LinkConfigs.ALL.contains(entry.name())) {
           own.put(entry.name(), entry.value());
         }
       }

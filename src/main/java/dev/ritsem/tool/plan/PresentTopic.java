@@ -1,5 +1,6 @@
 package dev.ritsem.tool.plan;
 
+import dev.ritsem.wire.calls.LinkConfigs;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,5 +27,10 @@ public record PresentTopic(
   /** Whether all partitions have so many replicas. */
   boolean hasReplicas(int count) {
     return replicas.stream().allMatch(one -> one == count);
+  }
+
+  /** Whether a link decides its partitions and configs. */
+  boolean isMirror() {
+    return !inForce.getOrDefault(LinkConfigs.LINK, "").isEmpty();
   }
 }

@@ -54,6 +54,8 @@ final class TopicComparison {
       PresentTopic found = present.get(topic.name());
       if (isInternal(topic.name())) {
         planner.notice("Not compared: %s, which is an internal topic".formatted(topic.name()));
+      } else if (found != null && found.isMirror()) {
+        planner.notice("Not compared: %s, which a link copies".formatted(topic.name()));
       } else if (topic.managed() && found == null) {
         create(topic);
       } else if (topic.managed() && found != null) {
@@ -63,7 +65,7 @@ final class TopicComparison {
     String owner = planner.options().owner();
     if (owner != null) {
       present.values().stream()
-          .filter(topic -> owner.equals(topic.config().get(OWNER)))
+          .filter(topic -> owner.equals(topic.config().get(OWNER)) && !topic.isMirror())
           .filter(topic -> !wanted.containsKey(topic.name()) && !isProtected(topic.name()))
           .forEach(this::delete);
     }

@@ -10,6 +10,7 @@ import java.util.SortedMap;
  * @param users by name
  * @param schemas by subject
  * @param connectors of Kafka Connect, by name
+ * @param links by name
  * @param notices what the files have that is not compared
  */
 public record WantedCluster(
@@ -17,4 +18,5 @@ public record WantedCluster(
     SortedMap<String, WantedUser> users,
     SortedMap<String, WantedSchema> schemas,
     SortedMap<String, WantedConnector> connectors,
+    SortedMap<String, WantedLink> links,
     List<String> notices) {}

@@ -1,5 +1,7 @@
 package dev.ritsem.wire.calls;
 
+import java.util.List;
+
 /** The topic configs that links set. */
 public final class LinkConfigs {
   /** The name of the link that copies a mirror. */
@@ -10,6 +12,8 @@ public final class LinkConfigs {
 
   /** The topics that a topic is a copy of: see {@link Original}. */
   public static final String COPIED_FROM = "ritsem.copied.from";
+
+  public static final List<String> ALL = List.of(LINK, FENCED, COPIED_FROM);
 
   private LinkConfigs() {}
 }

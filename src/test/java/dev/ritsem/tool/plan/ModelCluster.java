@@ -1,6 +1,7 @@
 package dev.ritsem.tool.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.client.admin.NewLink;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ final class ModelCluster implements ClusterWriter {
   }
 
   PresentCluster present() {
-    return new PresentCluster(topics, logins, quotas, acls, subjects, connectors);
+    return new PresentCluster(topics, logins, quotas, acls, subjects, connectors, Map.of());
   }
 
   static PresentTopic topic(String name, int partitions, int replicas, Map<String, String> config) {
@@ -193,5 +194,15 @@ final class ModelCluster implements ClusterWriter {
       throw new IllegalStateException("there is no topic " + id);
     }
     return CompletableFuture.completedFuture(true);
+  }
+
+  @Override
+  public CompletionStage<?> createLink(NewLink link) {
+    throw new AssertionError("no generated file has a link");
+  }
+
+  @Override
+  public CompletionStage<?> setLinkPaused(String name, boolean isPaused) {
+    throw new AssertionError("no generated file has a link");
   }
 }

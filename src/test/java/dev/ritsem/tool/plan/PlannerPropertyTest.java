@@ -125,7 +125,7 @@ class PlannerPropertyTest {
       }
     }
     Set<String> logins = new HashSet<>(some(USERS, random));
-    return new PresentCluster(topics, logins, quotas, acls, Map.of(), Map.of());
+    return new PresentCluster(topics, logins, quotas, acls, Map.of(), Map.of(), Map.of());
   }
 
   private static AclBinding acl(String user, Random random) {

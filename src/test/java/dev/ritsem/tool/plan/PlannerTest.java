@@ -41,7 +41,7 @@ class PlannerTest {
     TreeMap<String, PresentTopic> all = new TreeMap<>();
     Arrays.stream(topics).forEach(topic -> all.put(topic.name(), topic));
     return new ModelCluster(
-        new PresentCluster(all, Set.of(), Map.of(), Set.of(), Map.of(), Map.of()));
+        new PresentCluster(all, Set.of(), Map.of(), Set.of(), Map.of(), Map.of(), Map.of()));
   }
 
   private static PresentTopic present(String name, String... config) {
@@ -405,7 +405,8 @@ class PlannerTest {
 
   @Test
   void whatAClusterDoesNotHaveIsNotCompared() {
-    PresentCluster open = new PresentCluster(new TreeMap<>(), Set.of(), Map.of(), null, null, null);
+    PresentCluster open =
+        new PresentCluster(new TreeMap<>(), Set.of(), Map.of(), null, null, null, null);
 
     Plan plan =
         Planner.compare(
@@ -421,7 +422,7 @@ class PlannerTest {
   @Test
   void aConnectorWithoutAWorkerIsAProblem() {
     PresentCluster alone =
-        new PresentCluster(new TreeMap<>(), Set.of(), Map.of(), null, null, null);
+        new PresentCluster(new TreeMap<>(), Set.of(), Map.of(), null, null, null, null);
 
     Plan plan = Planner.compare(read(connector("running", "rides")), alone, nothingAllowed());
 

@@ -48,18 +48,21 @@ public final class ClusterLinks {
 
   public CompletionStage<Done> create(NewLink link, boolean reverses) {
     return change(
-        "Creating link " + link.name(),
-        RitsemCalls.CREATE_LINK,
-        new LinkDefinition(
-            link.name(),
-            link.bootstrapServers(),
-            link.profile(),
-            link.topics(),
-            link.groups(),
-            link.prefix(),
-            link.replicationFactor(),
-            link.copiesAccess(),
-            reverses));
+        "Creating link " + link.name(), RitsemCalls.CREATE_LINK, definitionOf(link, reverses));
+  }
+
+  /** A link as it is sent. */
+  public static LinkDefinition definitionOf(NewLink link, boolean reverses) {
+    return new LinkDefinition(
+        link.name(),
+        link.bootstrapServers(),
+        link.profile(),
+        link.topics(),
+        link.groups(),
+        link.prefix(),
+        link.replicationFactor(),
+        link.copiesAccess(),
+        reverses);
   }
 
   public CompletionStage<Done> setState(String name, LinkState state) {

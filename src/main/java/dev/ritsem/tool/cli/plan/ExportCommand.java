@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     name = "export",
     description = {
       "Export the configuration of a cluster as files for 'plan' and 'apply'.",
-      "The files describe topics, users, quotas, ACLs, schemas and connectors.",
+      "The files describe topics, users, quotas, ACLs, schemas, connectors and links.",
       "They use Strimzi's KafkaTopic and KafkaUser formats and contain no passwords."
     },
     footer = {

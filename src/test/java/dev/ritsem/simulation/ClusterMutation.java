@@ -196,6 +196,13 @@ class ClusterMutation {
     return false;
   }
 
+  /**
+   * Whether such a topic keeps an intact copy despite a damage; if so, the damage may happen now.
+   */
+  boolean takesDamage(DamageTrial damage) {
+    return true;
+  }
+
   /** Whether deleted topics may return, so that the checks of their partitions go on. */
   boolean undeletes() {
     return false;

@@ -82,7 +82,8 @@ final class FaultBudget {
     if (damage.fault().forgesContent()) {
       forgeries.add(damage);
     }
-    if (!observer.partitions().stream().allMatch(partition -> allows(partition, damage))) {
+    if (!observer.partitions().stream().allMatch(partition -> allows(partition, damage))
+        || !cluster.mutation().takesDamage(damage)) {
       if (damage.fault().forgesContent()) {
         forgeries.removeLast();
       }

@@ -1,6 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.link.LinkSettings;
 import dev.ritsem.broker.link.LinkSources.Connections;
@@ -12,6 +13,8 @@ import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.link.Mirror;
 import dev.ritsem.broker.metadata.link.MirrorStop;
 import dev.ritsem.broker.metadata.topic.TopicImage;
+import dev.ritsem.broker.metadata.topic.TopicRef;
+import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.node.internal.feature.Feature;
@@ -25,6 +28,7 @@ import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,8 +51,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Links the cluster to itself, so that every fault hits both ends. The link is cut and paused at
- * times, and in some runs promoted. No fault damages the disks, because the {@link FaultBudget}
- * knows no mirrors.
+ * times. In some runs it is promoted or switched, and in some its mirror is deleted and copied
+ * again.
  */
 final class Links extends ClusterMutation {
   /** The source's leader epochs stay far below, and a mirror's own are above. */
@@ -66,7 +70,18 @@ final class Links extends ClusterMutation {
   /** What the links must have met. */
   enum Mechanism {
     COPIED_OFFSETS,
-    DIVERGED
+    DIVERGED,
+    SWITCHED,
+    DAMAGED_MIRROR,
+    SECOND_COPY
+  }
+
+  /** What the operator does besides interrupting the link. */
+  private enum Ending {
+    NONE,
+    PROMOTION,
+    SWITCH,
+    RESYNC
   }
 
   private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
@@ -80,6 +95,9 @@ final class Links extends ClusterMutation {
   private final Map<String, NavigableMap<Long, Long>> endsAtCommit = new HashMap<>();
 
   private @Nullable Cluster running;
+  private @Nullable LinkSwitchover switchover;
+  private long deleteAtMs = Long.MAX_VALUE;
+
   private long createAtMs;
   private long promoteAtMs = Long.MAX_VALUE;
   private long endMs;
@@ -96,9 +114,6 @@ final class Links extends ClusterMutation {
         any.segmentBytes() % ONE_IN_UNCLEAN == 0
             ? Focus.UNCLEAN_ELECTION.narrow(any, Seeds.random(any.segmentBytes()))
             : any;
-    Set<Fault> faults = new TreeSet<>(drawn.faults());
-    faults.removeIf(
-        fault -> fault.isDamage() || fault == Fault.DAMAGED_OBJECT || fault == Fault.FULL_DISK);
     Set<Operation> operations = new TreeSet<>(drawn.operations());
     operations.removeAll(
         Set.of(
@@ -106,7 +121,9 @@ final class Links extends ClusterMutation {
             Operation.ACCEPT_LOST_MARKER,
             Operation.DELETE_AFTER_FAILOVER));
     ClusterScenario scenario =
-        drawn.with(faults, operations).withSettings(Map.of(LinkSettings.SYNC_INTERVAL_MS, "300"));
+        drawn
+            .with(drawn.faults(), operations)
+            .withSettings(Map.of(LinkSettings.SYNC_INTERVAL_MS, "300"));
     return drawn.segmentBytes() % 2 == 0 && !operations.contains(Operation.ACCEPT_LOSS)
         ? scenario.withCoordinators()
         : scenario;
@@ -178,8 +195,13 @@ final class Links extends ClusterMutation {
     boolean diverges = cluster.scenario().operations().contains(Operation.ACCEPT_LOSS);
     createAtMs = nowMs + (diverges || random.nextBoolean() ? 0 : random.nextInt(OUTAGE_MS_MAX));
     endMs = nowMs + faultsMs();
-    if (!diverges && random.nextInt(3) == 0) {
-      promoteAtMs = createAtMs + 1_000 + random.nextInt(OUTAGE_MS_MAX);
+    long laterMs = createAtMs + 1_000 + random.nextInt(OUTAGE_MS_MAX);
+    switch (diverges ? Ending.NONE : Ending.values()[random.nextInt(Ending.values().length)]) {
+      case NONE -> {}
+      case PROMOTION -> promoteAtMs = laterMs;
+      case SWITCH ->
+          switchover = new LinkSwitchover(cluster, LINK.name(), laterMs, this::presentMirrors);
+      case RESYNC -> deleteAtMs = laterMs;
     }
     step(cluster);
   }
@@ -192,6 +214,7 @@ final class Links extends ClusterMutation {
       Operator.ask(cluster, new CreateLink(LINK));
     } else if (link != null) {
       interrupt(cluster, nowMs);
+      switchOrResync(cluster, nowMs);
       LinkState wanted =
           nowMs >= promoteAtMs
               ? LinkState.PROMOTED
@@ -201,8 +224,45 @@ final class Links extends ClusterMutation {
         Operator.ask(cluster, new ChangeLinkState(LINK.name(), wanted));
       }
     }
-    check(cluster);
+    check();
     cluster.scheduler().afterMs(STEP_MS, () -> step(cluster));
+  }
+
+  private void switchOrResync(Cluster cluster, long nowMs) {
+    if (switchover != null) {
+      switchover.step();
+      if (switchover.hasSucceeded() && reached.add(Mechanism.SWITCHED)) {
+        promoteAtMs = nowMs;
+      }
+    }
+    if (nowMs >= deleteAtMs && !mirrors.isEmpty() && !reached.contains(Mechanism.SECOND_COPY)) {
+      TopicId first = mirrors.keySet().iterator().next().topicId();
+      if (TopicsImage.of(cluster.observer().image()).find(first) == null) {
+        reached.add(Mechanism.SECOND_COPY);
+      } else {
+        cluster.trace().fault("the mirror is to be deleted");
+        Operator.ask(cluster, new DeleteTopics(List.of(TopicRef.of(first)), null));
+      }
+    }
+  }
+
+  private Collection<ObservedMirror> presentMirrors() {
+    observeMirrors(Objects.requireNonNull(running));
+    return mirrors.values().stream().filter(ObservedMirror::exists).toList();
+  }
+
+  @Override
+  boolean takesDamage(DamageTrial damage) {
+    List<ObservedMirror> hit =
+        presentMirrors().stream().filter(mirror -> mirror.isHitBy(damage)).toList();
+    if (!hit.stream().allMatch(mirror -> mirror.survives(damage))) {
+      return false;
+    }
+    for (ObservedMirror mirror : hit) {
+      mirror.take(damage);
+      reached.add(Mechanism.DAMAGED_MIRROR);
+    }
+    return true;
   }
 
   private void interrupt(Cluster cluster, long nowMs) {
@@ -218,15 +278,15 @@ final class Links extends ClusterMutation {
     }
   }
 
-  private void check(Cluster cluster) {
+  private void observeMirrors(Cluster cluster) {
     ClusterImage image = cluster.observer().image();
     cluster
         .observer()
         .clientPartitions()
         .forEach(partition -> sources.putIfAbsent(partition.id(), partition.log()));
     for (Mirror mirror : LinksImage.of(image).mirrors()) {
-      TopicImage topic = Objects.requireNonNull(TopicsImage.of(image).find(mirror.topicId()));
-      for (int number = 0; number < topic.partitions().size(); number++) {
+      TopicImage topic = TopicsImage.of(image).find(mirror.topicId());
+      for (int number = 0; topic != null && number < topic.partitions().size(); number++) {
         CommittedLog source =
             sources.get(new TopicIdPartition(mirror.sourceId(), mirror.sourceTopic(), number));
         if (source != null) {
@@ -236,10 +296,13 @@ final class Links extends ClusterMutation {
         }
       }
     }
-    for (ObservedMirror mirror : mirrors.values()) {
+  }
+
+  private void check() {
+    for (ObservedMirror mirror : presentMirrors()) {
       mirror.rememberSource();
       mirror.check();
-      mirror.acceptLossByPowerFailure();
+      mirror.acceptLostEnd();
       mirror
           .stop()
           .filter(stop -> stop.reason() == MirrorStop.Reason.DIVERGED)
@@ -279,7 +342,7 @@ final class Links extends ClusterMutation {
                 .partitions()
                 .forEach(partition ->
                     mirrors.forEach((id, mirror) -> {
-                      if (id.partition() == partition.partitionIndex()) {
+                      if (id.partition() == partition.partitionIndex() && mirror.exists()) {
                         long offset = partition.committedOffset();
                         long required =
                             Math.max(
@@ -308,10 +371,11 @@ final class Links extends ClusterMutation {
     LinkState last = promoteAtMs == Long.MAX_VALUE ? LinkState.FOLLOWING : LinkState.PROMOTED;
     if (link == null
         || link.state() != last
-        || (last == LinkState.FOLLOWING && mirrors.isEmpty())) {
+        || (switchover != null && !switchover.isOver())
+        || (last == LinkState.FOLLOWING && presentMirrors().isEmpty())) {
       return "the link is %s, with %d mirrors".formatted(link, mirrors.size());
     }
-    return mirrors.values().stream()
+    return presentMirrors().stream()
         .flatMap(mirror -> Stream.ofNullable(mirror.obstacle()))
         .findFirst()
         .orElse(null);

@@ -50,10 +50,17 @@ final class ObservedMirror {
   private final Map<String, Integer> checkedFiles = new HashMap<>();
   private long committedEnd;
 
+  /** The one broker on which faults may alter its files. */
+  private @Nullable BrokerId damaged;
+
   ObservedMirror(Cluster cluster, TopicIdPartition id, CommittedLog source) {
     this.cluster = cluster;
     this.id = id;
     this.source = source;
+  }
+
+  boolean exists() {
+    return TopicsImage.of(cluster.observer().image()).find(id.topicId()) != null;
   }
 
   private TopicImage topic() {
@@ -114,10 +121,65 @@ final class ObservedMirror {
     return viewOn(broker).map(PartitionView::log);
   }
 
+  /** Returns the end of the source, which a switch has found final. */
+  long checkHasEverything() {
+    require(
+        committedEnd() >= source.endOffset() && !source.hasOpenTransaction(),
+        "SwitchIsExact",
+        "it is committed up to %d, and its source is %s up to %d"
+            .formatted(
+                committedEnd,
+                source.hasOpenTransaction() ? "open" : "committed",
+                source.endOffset()));
+    return source.endOffset();
+  }
+
+  void checkSourceEndsAt(long offset) {
+    require(
+        source.endOffset() == offset,
+        "SwitchIsExact",
+        "its source has grown from %d to %d".formatted(offset, source.endOffset()));
+  }
+
+  boolean isHitBy(DamageTrial damage) {
+    return damage.changed().stream()
+        .anyMatch(file -> file.toString().contains("/" + id.topicPartition()));
+  }
+
+  /** Whether another replica would keep all committed records, even if it lost power. */
+  boolean survives(DamageTrial damage) {
+    BrokerId victim = damage.victim().id();
+    BitSet held = offsetsIn(batchesOn(damage.before())).get(0, (int) committedEnd());
+    return (damaged == null || damaged.equals(victim))
+        && registration().replicas().stream()
+            .filter(broker -> !broker.equals(victim))
+            .map(broker -> offsetsIn(batchesOn(cluster.machine(broker).disk().durableCopy())))
+            .anyMatch(copies -> held.stream().allMatch(copies::get));
+  }
+
+  void take(DamageTrial damage) {
+    damaged = damage.victim().id();
+  }
+
+  private static BitSet offsetsIn(List<StoredBatch> batches) {
+    BitSet offsets = new BitSet();
+    batches.stream()
+        .flatMap(batch -> batch.records().stream())
+        .forEach(record -> offsets.set((int) record.offset()));
+    return offsets;
+  }
+
+  private List<StoredBatch> batchesOn(SimulatedDisk disk) {
+    return segments(disk).stream()
+        .flatMap(file -> batchesIn(SegmentScanner.content(disk, file)).stream())
+        .toList();
+  }
+
   void check() {
     long committed = committedEnd();
     for (BrokerId broker : cluster.brokers()) {
-      for (Path file : segments(broker)) {
+      for (Path file :
+          broker.equals(damaged) ? List.<Path>of() : segments(cluster.machine(broker).disk())) {
         byte[] bytes = SegmentScanner.content(cluster.machine(broker).disk(), file);
         if (!Objects.equals(
             checkedFiles.put(broker + ":" + file, Arrays.hashCode(bytes)),
@@ -155,13 +217,13 @@ final class ObservedMirror {
   }
 
   /**
-   * Does what {@code ritsem health} asks for if a power loss has taken the end of the log from all
-   * in-sync replicas, and another one keeps it. The link must copy those records again.
+   * Does what {@code ritsem health} asks for if a power loss or damage has taken the end of the log
+   * from all in-sync replicas, and another one keeps it. The link must copy those records again.
    */
-  void acceptLossByPowerFailure() {
+  void acceptLostEnd() {
     ClusterScenario scenario = cluster.scenario();
-    if (scenario.faults().contains(Fault.POWER_LOSS)
-        && !scenario.flushBeforeAck()
+    if ((damaged != null
+            || (scenario.faults().contains(Fault.POWER_LOSS) && !scenario.flushBeforeAck()))
         && registration().recovery().reports().stream()
             .anyMatch(report -> report.diverged() != null && !report.lossAccepted())) {
       Operator.ask(cluster, new ElectLeaders(ElectionType.UNCLEAN, List.of(id.topicPartition())));
@@ -169,18 +231,29 @@ final class ObservedMirror {
   }
 
   private void check(BrokerId broker, StoredBatch batch) {
-    boolean isAbort = batch.kind() == StoredBatch.Kind.ABORT_MARKER;
-    boolean isOwn = batch.leaderEpoch() >= Links.MIRROR_EPOCH_MIN;
-    boolean fillsGap =
-        (isAbort || batch.records().isEmpty()) && batch.baseOffset() < source.deletableBefore();
     require(
-        !isOwn || (isPromoted() && isAbort),
+        !isOwn(batch) || (isPromoted() && isAbort(batch)),
         "MirrorEpochsStayBelow",
         "broker %s has %s".formatted(broker, batch));
-    require(
-        isOwn || fillsGap || source.contains(batch) || lostAtSource.contains(batch),
-        "MirrorMatchesSource",
-        "broker %s has %s".formatted(broker, batch));
+    require(isKnown(batch), "MirrorMatchesSource", "broker %s has %s".formatted(broker, batch));
+  }
+
+  private boolean isKnown(StoredBatch batch) {
+    boolean fillsGap =
+        (isAbort(batch) || batch.records().isEmpty())
+            && batch.baseOffset() < source.deletableBefore();
+    return (isOwn(batch) && isAbort(batch))
+        || fillsGap
+        || source.contains(batch)
+        || lostAtSource.contains(batch);
+  }
+
+  private static boolean isOwn(StoredBatch batch) {
+    return batch.leaderEpoch() >= Links.MIRROR_EPOCH_MIN;
+  }
+
+  private static boolean isAbort(StoredBatch batch) {
+    return batch.kind() == StoredBatch.Kind.ABORT_MARKER;
   }
 
   private void require(boolean condition, String rule, String otherwise) {
@@ -189,8 +262,7 @@ final class ObservedMirror {
     }
   }
 
-  private List<Path> segments(BrokerId broker) {
-    SimulatedDisk disk = cluster.machine(broker).disk();
+  private List<Path> segments(SimulatedDisk disk) {
     return cluster.scenario().logDirectories().stream()
         .flatMap(directory ->
             disk.filesBelow(directory.resolve(id.topicPartition().toString())).stream())
@@ -262,11 +334,7 @@ final class ObservedMirror {
     }
     boolean follows =
         !isPromoted() && stop().isEmpty() && cluster.observer().exists(source.partition());
-    List<StoredBatch> batches =
-        segments(broker).stream()
-            .flatMap(file ->
-                batchesIn(SegmentScanner.content(cluster.machine(broker).disk(), file)).stream())
-            .toList();
+    List<StoredBatch> batches = batchesOn(cluster.machine(broker).disk());
     if (log.highWatermark() < log.logEndOffset()
         || (follows && log.logEndOffset() != source.endOffset())) {
       return "it is committed up to %d of %d, and its source up to %d"
@@ -278,10 +346,13 @@ final class ObservedMirror {
     if (follows && batches.stream().anyMatch(lostAtSource::contains)) {
       return "MirrorMatchesSource: it continues behind records that its source has lost";
     }
-    BitSet present = new BitSet();
-    batches.stream()
-        .flatMap(batch -> batch.records().stream())
-        .forEach(record -> present.set((int) record.offset()));
+    if (broker.equals(damaged)
+        && !batches.stream()
+            .filter(batch -> batch.nextOffset() > log.logStartOffset())
+            .allMatch(this::isKnown)) {
+      return "MirrorMatchesSource: it keeps a forged batch";
+    }
+    BitSet present = offsetsIn(batches);
     int end =
         (int)
             batches.stream()

@@ -103,6 +103,46 @@ enum OldBug {
           "broker.metadata.topic.PartitionRegistration",
           "new PartitionDeletion(List.of(), leaderEpoch)",
           "PartitionDeletion.SETTLED")),
+  /** A promotion keeps the mirror's leader epoch. */
+  LINK_PROMOTES_IN_SAME_EPOCH(
+      scenario -> true,
+      "a transaction is open|MirrorEpochsStayBelow",
+      new SourceEdit(
+          "broker.metadata.topic.PartitionRegistration",
+          "return inLeaderEpoch(leaderEpoch + 1)",
+          "return inLeaderEpoch(leaderEpoch)")),
+  /** A restore point has the end offsets from before its group offsets. */
+  LINK_READS_ENDS_FIRST(
+      scenario -> true,
+      "OffsetsFollowRecords",
+      new SourceEdit(
+          "broker.link.LinkSync",
+          "Map<String, TopicId> mirrors = mirrorsOf(followed);",
+          "var mirrors = mirrorsOf(followed); var early = sourceOffsets(partitions.values(), Kind.HIGH_WATERMARK);"),
+      new SourceEdit(
+          "broker.link.LinkSync",
+          "read -> sourceOffsets(partitions.values(), Kind.HIGH_WATERMARK)",
+          "read -> early")),
+  /** A switch counts the records that only the mirror's leader has. */
+  LINK_SWITCHES_AT_LOG_END(
+      scenario -> true,
+      "SwitchIsExact|OffsetsFollowRecords",
+      new SourceEdit(
+          "broker.link.MirrorPartitionCore",
+          "id.partition(), log.highWatermark(),",
+          "id.partition(), log.logEndOffset(),"),
+      new SourceEdit(
+          "broker.link.MirrorPartitionCore",
+          "log.highWatermark() >= sampleEnd",
+          "log.logEndOffset() >= sampleEnd")),
+  /** A fenced source still writes the markers of transactions that have no records in it. */
+  LINK_FENCE_LEAKS(
+      scenario -> true,
+      "SwitchIsExact",
+      new SourceEdit(
+          "broker.replication.role.WriteBarrier",
+          "!batch.isControl() || !log.producers().hasOpenTransaction(batch.producerId())",
+          "!batch.isControl()")),
   /** A replica votes with the altered leader that it has copied. */
   COPY_VOTES_WITH_ITS_SOURCE(
       scenario -> scenario.replication().factor() == 3 && !scenario.tiered(),

@@ -8,6 +8,7 @@ import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.client.admin.LinkDescription.MirrorPartition;
 import dev.ritsem.client.admin.MirrorVerification;
 import dev.ritsem.client.admin.NewLink;
+import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.LinksReport;
@@ -104,17 +105,21 @@ public final class ClusterLinks {
 
   public CompletionStage<LinkBacklog> compare(String name) {
     return atResponsible(name, RitsemCalls.COMPARE_LINK, new RitsemCalls.LinkName(name))
-        .thenApply(one ->
-            new LinkBacklog(
-                one.partitions(),
-                one.behindPartitions(),
-                one.lagRecords(),
-                one.unsettled(),
-                one.groups(),
-                one.isUnchanged(),
-                LinkBacklog.Fence.valueOf(one.fence().name()),
-                one.problems(),
-                one.notices()));
+        .thenApply(ClusterLinks::backlogOf);
+  }
+
+  /** A comparison as callers get it. */
+  public static LinkBacklog backlogOf(LinkComparison one) {
+    return new LinkBacklog(
+        one.partitions(),
+        one.behindPartitions(),
+        one.lagRecords(),
+        one.unsettled(),
+        one.groups(),
+        one.isUnchanged(),
+        LinkBacklog.Fence.valueOf(one.fence().name()),
+        one.problems(),
+        one.notices());
   }
 
   public CompletionStage<MirrorVerification> verify(TopicPartition partition, long offset) {

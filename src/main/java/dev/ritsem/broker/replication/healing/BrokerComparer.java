@@ -51,7 +51,12 @@ public final class BrokerComparer implements ReplicaComparer {
         && (leader.idle() != null
             || leader
                 .rejoinGate()
-                .admits(follower, brokerEpoch, parts.clock().nanoTime(), () -> check(leader.id())));
+                .admits(
+                    follower,
+                    brokerEpoch,
+                    leader.view().leaderEpoch(),
+                    parts.clock().nanoTime(),
+                    () -> check(leader.id())));
   }
 
   /** The controller may wait for a comparison of a partition. */

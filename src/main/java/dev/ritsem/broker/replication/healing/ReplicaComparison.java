@@ -164,7 +164,7 @@ final class ReplicaComparison extends AbstractBehavior<ReplicaComparison.Command
     if (leader == null) {
       return finish(Result.failed("the partition has no leader"));
     }
-    joining = replica.rejoinGate().waiting(parts.clock().nanoTime());
+    joining = replica.rejoinGate().waiting(partition.leaderEpoch(), parts.clock().nanoTime());
     boolean isRejoin = core.occasion() == Occasion.REJOIN;
     List<BrokerId> expected =
         parts.onlineReplicas(partition).stream()

@@ -128,7 +128,11 @@ public final class ReplicaComparisons extends AbstractBehavior<ReplicaComparison
 
   private boolean hasWaitingFollowers(TopicIdPartition id) {
     ReplicaHandle replica = parts.replica(id);
-    return replica != null && !replica.rejoinGate().waiting(parts.clock().nanoTime()).isEmpty();
+    return replica != null
+        && !replica
+            .rejoinGate()
+            .waiting(replica.view().leaderEpoch(), parts.clock().nanoTime())
+            .isEmpty();
   }
 
   /** What the result depends on; null unless the controller waits for this broker's comparison. */

@@ -19,8 +19,16 @@ public final class RejoinGate {
   /** For how long the follower may then join. Its proposal may have to be repeated. */
   static final Duration OPEN_MAX = Duration.ofSeconds(5);
 
-  /** The state of a follower, which may join from a time on unless it differs. */
-  private record Entry(long brokerEpoch, long opensNanos, boolean differs) {
+  /**
+   * The state of a follower, which may join from a time on unless it differs.
+   *
+   * @param leaderEpoch in which it has last been caught up
+   */
+  private record Entry(int leaderEpoch, long brokerEpoch, long opensNanos, boolean differs) {
+    Entry with(long nextOpensNanos, boolean nextDiffers) {
+      return new Entry(leaderEpoch, brokerEpoch, nextOpensNanos, nextDiffers);
+    }
+
     boolean isWaiting(long nowNanos) {
       return differs || nowNanos - opensNanos < 0;
     }
@@ -35,23 +43,34 @@ public final class RejoinGate {
    * @param compare is run when the follower begins to wait
    */
   public synchronized boolean admits(
-      BrokerId follower, long brokerEpoch, long nowNanos, Runnable compare) {
+      BrokerId follower, long brokerEpoch, int leaderEpoch, long nowNanos, Runnable compare) {
     Entry entry = followers.get(follower);
     if (entry == null
         || (!entry.differs()
             && (entry.brokerEpoch() != brokerEpoch
                 || nowNanos - entry.opensNanos() > OPEN_MAX.toNanos()))) {
-      followers.put(follower, new Entry(brokerEpoch, nowNanos + WAIT_MAX.toNanos(), false));
+      followers.put(
+          follower, new Entry(leaderEpoch, brokerEpoch, nowNanos + WAIT_MAX.toNanos(), false));
       compare.run();
       return false;
+    }
+    if (entry.leaderEpoch() != leaderEpoch && entry.isWaiting(nowNanos)) {
+      followers.put(
+          follower,
+          new Entry(leaderEpoch, entry.brokerEpoch(), entry.opensNanos(), entry.differs()));
+      compare.run();
     }
     return !entry.isWaiting(nowNanos);
   }
 
-  /** The followers that wait for a comparison. */
-  public synchronized List<BrokerId> waiting(long nowNanos) {
+  /**
+   * The followers that wait for a comparison. One that had caught up in another epoch may have
+   * records that it must still truncate.
+   */
+  public synchronized List<BrokerId> waiting(int leaderEpoch, long nowNanos) {
     return followers.entrySet().stream()
-        .filter(one -> one.getValue().isWaiting(nowNanos))
+        .filter(one ->
+            one.getValue().leaderEpoch() == leaderEpoch && one.getValue().isWaiting(nowNanos))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -59,16 +78,14 @@ public final class RejoinGate {
   /** The digests differ, so these followers wait until they are let in or turned away. */
   public synchronized void hold(List<BrokerId> compared) {
     for (BrokerId follower : compared) {
-      followers.computeIfPresent(
-          follower, (id, entry) -> new Entry(entry.brokerEpoch(), entry.opensNanos(), true));
+      followers.computeIfPresent(follower, (id, entry) -> entry.with(entry.opensNanos(), true));
     }
   }
 
   /** These followers may join now. */
   public synchronized void letIn(List<BrokerId> compared, long nowNanos) {
     for (BrokerId follower : compared) {
-      followers.computeIfPresent(
-          follower, (id, entry) -> new Entry(entry.brokerEpoch(), nowNanos, false));
+      followers.computeIfPresent(follower, (id, entry) -> entry.with(nowNanos, false));
     }
   }
 

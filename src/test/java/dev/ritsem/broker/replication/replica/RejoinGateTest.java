@@ -11,18 +11,19 @@ class RejoinGateTest {
   private static final long WAIT_NANOS = RejoinGate.WAIT_MAX.toNanos();
 
   private final RejoinGate gate = new RejoinGate();
+  private int leaderEpoch;
   private int comparisons;
 
   @Test
   void aFollowerJoinsAfterItsComparison() {
     assertThat(admits(1, 0)).isFalse();
     assertThat(admits(1, 1)).isFalse();
-    assertThat(gate.waiting(1)).containsExactly(FOLLOWER);
+    assertThat(gate.waiting(leaderEpoch, 1)).containsExactly(FOLLOWER);
 
     gate.letIn(List.of(FOLLOWER), 2);
 
     assertThat(admits(1, 2)).isTrue();
-    assertThat(gate.waiting(2)).isEmpty();
+    assertThat(gate.waiting(leaderEpoch, 2)).isEmpty();
     assertThat(comparisons).isOne();
   }
 
@@ -34,6 +35,18 @@ class RejoinGateTest {
 
     gate.letIn(List.of(FOLLOWER), 0);
     assertThat(admits(2, RejoinGate.OPEN_MAX.toNanos() + 1)).isFalse();
+  }
+
+  @Test
+  void aFollowerIsComparedOnlyInAnEpochInWhichItHasCaughtUp() {
+    admits(1, 0);
+    leaderEpoch++;
+    assertThat(gate.waiting(leaderEpoch, 1)).isEmpty();
+
+    assertThat(admits(1, 1)).isFalse();
+
+    assertThat(gate.waiting(leaderEpoch, 1)).containsExactly(FOLLOWER);
+    assertThat(comparisons).isEqualTo(2);
   }
 
   @Test
@@ -57,6 +70,6 @@ class RejoinGateTest {
   }
 
   private boolean admits(long brokerEpoch, long nowNanos) {
-    return gate.admits(FOLLOWER, brokerEpoch, nowNanos, () -> comparisons++);
+    return gate.admits(FOLLOWER, brokerEpoch, leaderEpoch, nowNanos, () -> comparisons++);
   }
 }

@@ -418,8 +418,7 @@ public final class LogLoader {
     LogManifest manifest = state.manifest();
     boolean agrees =
         written.entries().isEmpty()
-            || (!config.isTiered()
-                && !manifest.epochs().isEmpty()
+            || (!manifest.epochs().isEmpty()
                 && manifest.epochs().get(0).offset() == written.entries().get(0).startOffset());
     if (agrees && !manifest.requiresNothing() && !manifest.isLost()) {
       return Math.max(state.logStartOffset(), manifest.localStartOffset());

@@ -471,6 +471,19 @@ class ManifestCheckTest extends LogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 2));
   }
 
+  /** Readers would look for these records in the tier, which has only the earlier ones. */
+  @Test
+  void aTieredLogMissesItsFirstLocalSegmentEvenIfNothingCountsAsFlushed() {
+    Stream.of(0, 2).forEach(baseOffset -> disk.lose(segment(baseOffset)));
+    config = config.with(TopicSettings.REMOTE_STORAGE_ENABLE, true);
+
+    openWith(
+        new LogManifest(
+            0, 2, 0, 0, manifest.epochs(), List.of(), List.of(), LogManifest.NO_REPLAY));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
+  }
+
   @Test
   void aGapThatKafkaHasLeftIsNoDamageAfterTheJournalIsLost() {
     takeOverWithGap();

@@ -1,7 +1,6 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.base.ErrorCode;
-import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.broker.BrokerRegistration;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.config.ConfigAlteration;
@@ -133,7 +132,7 @@ final class LinkSwitchover {
 
   private boolean sourceIsFenced() {
     TopicImage source = TopicsImage.of(cluster.observer().image()).find(ClusterScenario.TOPIC);
-    return source != null && source.own(TopicSettings.FENCED);
+    return source != null && source.isFenced();
   }
 
   private void liftFence() {
@@ -143,8 +142,7 @@ final class LinkSwitchover {
           new AlterTopicConfigs(
               List.of(
                   ConfigAlteration.incremental(
-                      ClusterScenario.TOPIC,
-                      List.of(ConfigOperation.set(LinkConfigs.FENCED, "false")))),
+                      ClusterScenario.TOPIC, List.of(ConfigOperation.set(LinkConfigs.FENCED, "")))),
               /* validateOnly= */ false));
     }
   }

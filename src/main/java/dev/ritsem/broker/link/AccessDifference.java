@@ -84,6 +84,13 @@ final class AccessDifference {
         some -> new CopyAccess(link, some, List.of(), List.of()));
   }
 
+  /** How many of this cluster's own ACLs the source lacks. */
+  long onlyHere(SortedSet<AclRecord> source) {
+    return AclsImage.of(image).all().stream()
+        .filter(acl -> !source.contains(acl) && !copied.isBy(link, AccessItem.of(acl)))
+        .count();
+  }
+
   List<CopyAccess> ofQuotas(SortedMap<QuotaEntity, Map<String, Double>> source) {
     Stream<QuotaEntity> removed =
         copied
@@ -130,6 +137,7 @@ final class AccessDifference {
     requests.addAll(
         inParts(
             readable.stream()
+                .filter(one -> !conflicts(one))
                 .filter(one ->
                     isDue(
                         AccessItem.of(CredentialName.of(one)),
@@ -140,10 +148,14 @@ final class AccessDifference {
     return requests;
   }
 
-  /** Whether the user has a credential here that the link has not set, and that differs. */
+  /**
+   * Whether a credential is not copied, because its user has one here that the link has not set.
+   */
   boolean conflicts(ScramRecord source) {
     CredentialName name = CredentialName.of(source);
-    return conflicts(AccessItem.of(name), name.in(image), source);
+    return !source.equals(name.in(image))
+        && !copied.isBy(link, AccessItem.of(name))
+        && copied.hasOtherCredential(image, link, name.user());
   }
 
   private <V> boolean conflicts(AccessItem item, @Nullable V present, @Nullable V source) {

@@ -92,7 +92,8 @@ final class LinkSync {
     this.thread = thread;
     this.source = source;
     this.topics = new SourceTopics(link, node, thread, source);
-    this.fence = new SourceFence(source, thread);
+    this.fence =
+        new SourceFence(node.images().current().clusterId() + "/" + link.name(), source, thread);
     this.access = new SourceAccess(link, node, thread, source);
     this.users = new SourceUsers(link, node, thread, source);
     this.groups =
@@ -234,7 +235,7 @@ final class LinkSync {
   /** The fence comes first: behind it, a reading without unsettled partitions is final. */
   private CompletionStage<LinkComparison> compare(Followed followed) {
     return fence
-        .state(partitionsOf(followed).values())
+        .state(mirroredConfigs(followed), partitionsOf(followed).values())
         .thenComposeAsync(state -> read(followed, state), thread)
         .thenComposeAsync(
             found ->
@@ -243,13 +244,20 @@ final class LinkSync {
             thread);
   }
 
+  private Map<String, SourceConfigs> mirroredConfigs(Followed followed) {
+    return topics.configsOf(
+        followed, topic -> topics.mirrorOf(node.images().current(), topic).isPresent());
+  }
+
   /** The source, as a switch needs to know it. */
   private record SourceState(
       RestorePoint point, int unsettled, Fence fence, List<String> notices) {}
 
   private CompletionStage<SourceState> read(Followed followed, Fence state) {
     List<String> notices =
-        Stream.concat(followed.notices().stream(), userNotices.stream()).toList();
+        Stream.of(followed.notices(), userNotices, access.notice().stream().toList())
+            .flatMap(List::stream)
+            .toList();
     return take(followed, /* requireStable= */ true)
         .thenComposeAsync(
             reading ->
@@ -263,17 +271,14 @@ final class LinkSync {
   CompletionStage<Void> fence(boolean isFenced) {
     return inTurn(() ->
         topics
-            .follow(/* readsAllConfigs= */ false)
+            .follow(/* readsAllConfigs= */ true)
             .thenComposeAsync(
                 followed -> {
                   // A promotion makes the fence final.
                   var _ = LinksImage.of(node.images().current()).requireFollowing(link.name());
-                  return fence.set(
-                      mirrorsOf(followed).keySet().stream()
-                          .map(name -> name.substring(link.prefix().length()))
-                          .sorted()
-                          .toList(),
-                      isFenced);
+                  return isFenced
+                      ? fence.close(mirroredConfigs(followed))
+                      : fence.lift(topics.configsOf(followed, topic -> true));
                 },
                 thread));
   }
@@ -332,7 +337,8 @@ final class LinkSync {
     for (Mirrored one : LinksImage.mirrorsOf(node.images().current(), link.name())) {
       if (!one.mirror().stopped().isEmpty()) {
         all.add("Partitions of %s have stopped.".formatted(one.topic().name()));
-      } else if (!point.mirrors().containsKey(one.topic().name())) {
+      }
+      if (!point.mirrors().containsKey(one.topic().name())) {
         all.add(
             "The source no longer has the topic of mirror %s. Delete the mirror, or promote the link to keep it."
                 .formatted(one.topic().name()));
@@ -435,16 +441,21 @@ final class LinkSync {
   private CompletionStage<Void> noteCaughtUp(MirrorReports reports) {
     List<MirrorCaughtUp> due =
         LinksImage.mirrorsOf(node.images().current(), link.name()).stream()
-            .filter(Mirrored::isCompacted)
-            .filter(one ->
-                reports.caughtUpAtMs(one) - one.mirror().caughtUpAtMs()
-                    > one.topic().own(TopicSettings.DELETE_RETENTION_MS) / RETENTION_PART)
+            .filter(one -> isWorthNoting(one, reports.caughtUpAtMs(one)))
             .map(one -> new MirrorCaughtUp(one.topic().id(), reports.caughtUpAtMs(one)))
             .limit(RequestLimits.EVENTS_MAX)
             .toList();
     return due.isEmpty()
         ? done()
         : node.controller().ask(new NoteCaughtUp(due)).thenAccept(changes -> {});
+  }
+
+  private static boolean isWorthNoting(Mirrored one, long caughtUpAtMs) {
+    long gainMs = caughtUpAtMs - one.mirror().caughtUpAtMs();
+    return one.mirror().isUnconfirmed()
+        ? gainMs > 0
+        : one.isCompacted()
+            && gainMs > one.topic().own(TopicSettings.DELETE_RETENTION_MS) / RETENTION_PART;
   }
 
   private static CompletionStage<Void> done() {

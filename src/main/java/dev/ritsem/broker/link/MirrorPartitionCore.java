@@ -41,6 +41,9 @@ final class MirrorPartitionCore {
   /** The source has refused the position, and its log start offset tells why. */
   private boolean needsStart;
 
+  /** The source has accepted a position of this log. */
+  private boolean isAccepted;
+
   private long deniedSinceMs = UNKNOWN;
   private int deniedInEpoch;
   private @Nullable MirrorStop stop;
@@ -143,6 +146,8 @@ final class MirrorPartitionCore {
     needsStart = false;
     if (offset - at.offset() > MirrorAppend.GAP_MAX) {
       stop(Reason.BAD_OFFSETS, at);
+    } else if (offset > at.offset() && mayHaveOwnRecords(at)) {
+      stop(Reason.UNCONFIRMED, at);
     } else if (offset > at.offset() && deniedSinceMs == UNKNOWN) {
       sourceStart = offset;
     } else if (sourceStart > at.offset()) {
@@ -151,6 +156,10 @@ final class MirrorPartitionCore {
     } else {
       denied(at, nowMs);
     }
+  }
+
+  private boolean mayHaveOwnRecords(Position at) {
+    return mirror.isUnconfirmed() && !isAccepted && at.offset() > at.log().logStartOffset();
   }
 
   /** The source's leader lacks records that the mirror has. */
@@ -186,6 +195,7 @@ final class MirrorPartitionCore {
       long highWatermark,
       long askedMs,
       long nowMs) {
+    isAccepted = true;
     deniedSinceMs = UNKNOWN;
     sourceStart = Math.max(logStartOffset, 0);
     sourceEnd = highWatermark;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -42,6 +43,8 @@ final class SourceAccess {
   private final Executor thread;
   private final SourceCluster source;
 
+  private long aclsOnlyHere;
+
   SourceAccess(
       LinkDefinition link, RunningLinks.Parts node, Executor thread, SourceCluster source) {
     this.link = link;
@@ -59,6 +62,14 @@ final class SourceAccess {
         .thenComposeAsync(followed -> source.ask(SourceAccess::readQuotas), thread)
         .thenComposeAsync(quotas -> followQuotas(quotas, problems), thread)
         .thenApply(followed -> problems);
+  }
+
+  /** The source of a reversed link may have revoked ACLs while no link ran. */
+  Optional<String> notice() {
+    return Optional.of(
+            "ACLs that exist only here, and stay even if the source has deleted them: %s."
+                .formatted(aclsOnlyHere))
+        .filter(text -> aclsOnlyHere > 0);
   }
 
   private static CompletionStage<DescribeAclsResponseData> readAcls(ClusterClient cluster) {
@@ -93,6 +104,7 @@ final class SourceAccess {
       }
     }
     AccessDifference difference = new AccessDifference(node.images().current(), link);
+    aclsOnlyHere = link.reverses() ? difference.onlyHere(acls) : 0;
     List<CopyAccess> revocations = difference.revocations(acls, AclPermissionType.ALLOW);
     return apply(problems.isEmpty() ? difference.ofAcls(acls) : revocations)
         .exceptionallyCompose(failure ->

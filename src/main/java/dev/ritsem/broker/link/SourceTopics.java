@@ -15,7 +15,6 @@ import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.broker.metadata.topic.MirrorTopics.Shape;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
-import dev.ritsem.wire.calls.LinkConfigs;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.Original;
 import dev.ritsem.wire.protocol.WireIds;
@@ -31,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -38,14 +38,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
  * Gives the topics of a link's source their mirrors, with the same partitions and configs. On the
@@ -53,20 +51,6 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
  */
 final class SourceTopics {
   private static final int TOPICS_PER_REQUEST_MAX = 100;
-
-  /**
-   * They decide which records exist, so the source's value is copied even if it is its brokers'
-   * default.
-   */
-  private static final Set<String> ALWAYS_COPIED =
-      Set.of(
-          "cleanup.policy",
-          "delete.retention.ms",
-          "max.message.bytes",
-          "message.timestamp.type",
-          "min.compaction.lag.ms",
-          "retention.bytes",
-          "retention.ms");
 
   /** Their records depend on what only the source's brokers know or show. */
   private static final List<TopicSetting<?>> UNSUPPORTED =
@@ -80,25 +64,6 @@ final class SourceTopics {
 
   /** Of the selected topics, by their IDs. */
   private final Map<Uuid, SourceConfigs> configs = new HashMap<>();
-
-  /** What DescribeConfigs says about a topic. */
-  private record SourceConfigs(
-      Map<String, String> copied, List<Original> copiedFrom, boolean isMirror) {
-    /** Throws an IllegalArgumentException if they are malformed. */
-    static SourceConfigs of(List<DescribeConfigsResourceResult> all) {
-      Map<String, String> kept = new TreeMap<>();
-      for (DescribeConfigsResourceResult config : all) {
-        boolean isOwn = config.configSource() == ConfigSource.TOPIC_CONFIG.id();
-        if (config.value() != null && (isOwn || ALWAYS_COPIED.contains(config.name()))) {
-          kept.put(config.name(), config.value());
-        }
-      }
-      List<Original> copiedFrom = Original.parseAll(kept.get(LinkConfigs.COPIED_FROM));
-      boolean isMirror = kept.containsKey(LinkConfigs.LINK);
-      kept.keySet().removeIf(name -> !MirrorTopics.isCopied(name));
-      return new SourceConfigs(kept, copiedFrom, isMirror);
-    }
-  }
 
   /**
    * The selected topics.
@@ -289,6 +254,19 @@ final class SourceTopics {
         .filter(setting -> !TopicSettings.own(setting, own).equals(setting.defaultValue()))
         .findFirst()
         .map(setting -> "Links do not support %s.".formatted(setting.name()));
+  }
+
+  /** The configs of some of the selected topics by their names, as far as they were read. */
+  Map<String, SourceConfigs> configsOf(
+      Followed followed, Predicate<MetadataResponseTopic> isWanted) {
+    Map<String, SourceConfigs> found = new TreeMap<>();
+    for (MetadataResponseTopic topic : followed.topics()) {
+      SourceConfigs own = configs.get(topic.topicId());
+      if (own != null && isWanted.test(topic)) {
+        found.put(topic.name(), own);
+      }
+    }
+    return found;
   }
 
   /** The link's mirror of this very topic. */

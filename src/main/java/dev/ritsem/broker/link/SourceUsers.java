@@ -155,7 +155,16 @@ final class SourceUsers {
                         .map(CredentialName::user)),
                 notice(
                     "These users keep the passwords that they have here: ",
-                    users.readable().stream().filter(difference::conflicts).map(ScramRecord::user)))
+                    users.readable().stream().filter(difference::conflicts).map(ScramRecord::user)),
+                notice(
+                    "These users exist only here, and stay even if the source has deleted them: ",
+                    ScramImage.of(image).all().stream()
+                        .map(CredentialName::of)
+                        .filter(name ->
+                            link.reverses()
+                                && !users.names().contains(name)
+                                && !copied.isBy(link.name(), AccessItem.of(name)))
+                        .map(CredentialName::user)))
             .flatMap(Optional::stream)
             .toList();
     return InTurn.each(

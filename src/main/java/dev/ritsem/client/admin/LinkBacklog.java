@@ -39,8 +39,12 @@ public record LinkBacklog(
     UNSUPPORTED,
     /** Some partitions accept records. */
     OPEN,
-    /** The leaders of all partitions had confirmed it before this reading. */
-    CLOSED
+    /** All brokers had confirmed it before this reading. */
+    CLOSED,
+    /**
+     * Another cluster has the service: the source's topics are its mirrors, or are fenced for it.
+     */
+    FOREIGN
   }
 
   /** Whether a promotion loses nothing, provided that the source takes no more writes. */

@@ -32,6 +32,7 @@ public record LinkComparison(
   public enum Fence {
     UNSUPPORTED,
     OPEN,
-    CLOSED
+    CLOSED,
+    FOREIGN
   }
 }

@@ -106,10 +106,7 @@ public final class RitsemCalls {
   public static final RitsemCall<FenceChange, Empty> FENCE_SOURCE =
       new RitsemCall<>("FenceSource", 0, ALTER, FenceChange.class, Empty.class);
 
-  /**
-   * From a link to its source: the partitions that the broker leads, and in which it accepts no
-   * more records.
-   */
+  /** From a link to its source: what the broker has fenced. */
   public static final RitsemCall<Empty, FencesReport> DESCRIBE_FENCES =
       new RitsemCall<>("DescribeFences", 0, DESCRIBE, Empty.class, FencesReport.class);
 
@@ -161,8 +158,13 @@ public final class RitsemCalls {
     }
   }
 
-  /** The response of {@link #DESCRIBE_FENCES}. */
-  public record FencesReport(List<TopicPartition> partitions) {}
+  /**
+   * The response of {@link #DESCRIBE_FENCES}.
+   *
+   * @param topics for which the broker accepts no group offsets
+   * @param partitions that it leads, and in which it accepts no records
+   */
+  public record FencesReport(List<String> topics, List<TopicPartition> partitions) {}
 
   /** The request of {@link #CHANGE_LINK}. */
   public record LinkChange(String name, LinkState state) {

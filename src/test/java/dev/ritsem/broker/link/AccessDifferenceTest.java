@@ -149,6 +149,17 @@ class AccessDifferenceTest {
     assertThat(ScramImage.of(cluster.image).all()).containsExactly(local);
   }
 
+  @Test
+  void aLocalUserGetsNoSecondPassword() {
+    ScramRecord local = new ScramRecord("bob", "SCRAM-SHA-512", "own", "", "", 4096);
+    ask(new AlterScramCredentials(List.of(new ScramAlteration("bob", local.mechanism(), local))));
+
+    followUsers(credential("bob", "other"));
+    ask(new CopyCredentials("east", List.of(), List.of(credential("bob", "late"))));
+
+    assertThat(ScramImage.of(cluster.image).all()).containsExactly(local);
+  }
+
   private void followUsers(ScramRecord... source) {
     new AccessDifference(cluster.image, link)
         .ofUsers(new TreeSet<>(Stream.of(source).map(CredentialName::of).toList()), List.of(source))

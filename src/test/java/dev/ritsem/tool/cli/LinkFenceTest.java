@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.client.AdminSettings;
 import dev.ritsem.client.admin.LinkBacklog;
 import dev.ritsem.testing.Patience;
+import dev.ritsem.testkit.StartedNode;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
@@ -92,6 +93,31 @@ class LinkFenceTest extends LinkedNodes {
     link("switch", "east", "--cancel");
     write(source, "two");
     assertThat(read(source)).hasSize(2).first().isEqualTo("0=open");
+  }
+
+  @Test
+  void theFenceBelongsToItsLink() throws Exception {
+    try (StartedNode third = node("third")) {
+      link(third, "create", "east", "--from", source.bootstrapServers());
+      create();
+      link("switch", "east");
+
+      assertThat(link(third, "switch", "east").err()).contains("another cluster has the service");
+      link(third, "switch", "east", "--cancel");
+    }
+
+    assertThat(topics(source, "--describe", "--topic", "orders").out()).contains("ritsem.fenced");
+  }
+
+  @Test
+  void aMirrorOfAMirrorCannotTakeOver() {
+    create();
+    try (StartedNode third = node("third")) {
+      assertThat(link(third, "create", "east", "--from", target.bootstrapServers()).exitCode())
+          .isZero();
+
+      assertThat(link(third, "switch", "east").err()).contains("another cluster has the service");
+    }
   }
 
   @Test

@@ -66,6 +66,24 @@ class LinkReversalTest extends LinkedNodes {
   }
 
   @Test
+  void recordsThatCannotBeComparedStayEvenIfTheSourceDeletesTheTopic() throws Exception {
+    create();
+    link("promote", "east", "--yes");
+    write(source, "only at the old site");
+    write(target, "b");
+    write(target, "c");
+    topics(target, "--empty", "--topic", "orders");
+
+    reverse(source, "west", target);
+    Patience.awaitAsserted(
+        () -> assertThat(link(source, "status").out()).contains("orders-0: stopped"));
+    topics(target, "--delete", "--topic", "orders");
+
+    assertThat(link(source, "resync", "west", "--yes").err()).contains("was deleted");
+    assertThat(read(source)).containsExactly("0=only at the old site");
+  }
+
+  @Test
   void theClusterThatHasTheServiceIsNeverDemoted() throws Exception {
     create();
     assertThat(reverse(source, "west", target).err()).contains("is the newer one", "deleted again");

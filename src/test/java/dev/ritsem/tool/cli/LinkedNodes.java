@@ -48,13 +48,19 @@ abstract class LinkedNodes {
     topics(source, "--create", "--topic", "orders", "--config", "segment.ms=9000000");
   }
 
-  private StartedNode node(String name) {
+  StartedNode node(String name) {
     return StartedNode.with(
-        Stream.concat(
+        Stream.of(
                 Stream.of(SMALL),
                 Stream.of(
-                    "log.dirs=" + directory.resolve(name), "ritsem.link.profiles.dir=" + directory))
+                    "log.dirs=" + directory.resolve(name), "ritsem.link.profiles.dir=" + directory),
+                moreSettings(name))
+            .flatMap(settings -> settings)
             .toArray(String[]::new));
+  }
+
+  Stream<String> moreSettings(String node) {
+    return Stream.empty();
   }
 
   @AfterEach

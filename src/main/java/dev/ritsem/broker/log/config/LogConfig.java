@@ -220,7 +220,7 @@ public final class LogConfig {
 
   /** Whether the topic takes no more records, because its service moves to a mirror. */
   public boolean isFenced() {
-    return value(TopicSettings.FENCED);
+    return !value(TopicSettings.FENCED).isEmpty();
   }
 
   /** Whether old segments are deleted. */

@@ -246,10 +246,10 @@ public final class TopicSettings {
           .build();
 
   /** A setting of Ritsem only. */
-  public static final TopicSetting<Boolean> FENCED =
-      TopicSetting.of(Setting.ofBoolean(LinkConfigs.FENCED), false)
+  public static final TopicSetting<String> FENCED =
+      TopicSetting.of(Setting.ofString(LinkConfigs.FENCED), "")
           .documentation(
-              "Whether the topic refuses new records and group offsets. 'ritsem link switch' sets it at the source, and 'ritsem link reverse' removes it. Only Ritsem has this setting.")
+              "The ID of the cluster and the name of the link that have taken over this topic, which then refuses records and group offsets. 'ritsem link switch' sets it at the source, and 'ritsem link reverse' removes it. Only Ritsem has this setting.")
           .build();
 
   /** A setting of Ritsem only. */

@@ -70,7 +70,7 @@ final class AccessDecisions {
   private Stream<MetadataEvent> grant(AclRecord acl) {
     return AclsImage.of(image).contains(acl)
         ? adopt(AccessItem.of(acl))
-        : write(AccessItem.of(acl), /* exists= */ false, new AclCreated(acl));
+        : write(AccessItem.of(acl), /* isTaken= */ false, new AclCreated(acl));
   }
 
   private Stream<MetadataEvent> set(ClientQuota wanted) {
@@ -91,7 +91,10 @@ final class AccessDecisions {
     ScramRecord present = name.in(image);
     return wanted.equals(present)
         ? adopt(AccessItem.of(name))
-        : write(AccessItem.of(name), present != null, new ScramCredentialSet(wanted));
+        : write(
+            AccessItem.of(name),
+            copied.hasOtherCredential(image, link.name(), name.user()),
+            new ScramCredentialSet(wanted));
   }
 
   private Stream<MetadataEvent> adopt(AccessItem item) {
@@ -100,8 +103,8 @@ final class AccessDecisions {
         : Stream.empty();
   }
 
-  private Stream<MetadataEvent> write(AccessItem item, boolean exists, MetadataEvent change) {
-    return exists && !copied.isBy(link.name(), item)
+  private Stream<MetadataEvent> write(AccessItem item, boolean isTaken, MetadataEvent change) {
+    return isTaken && !copied.isBy(link.name(), item)
         ? Stream.empty()
         : Stream.of(new AccessCopied(link.name(), item), change);
   }

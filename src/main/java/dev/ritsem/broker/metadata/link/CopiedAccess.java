@@ -1,10 +1,12 @@
 package dev.ritsem.broker.metadata.link;
 
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import dev.ritsem.broker.metadata.link.LinkEvent.AccessCopied;
 import dev.ritsem.wire.calls.LinkDefinition;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
  * The ACLs, client quotas and credentials that links have created, each with the name of its link.
@@ -37,6 +39,13 @@ public record CopiedAccess(PersistentMap<AccessItem, AccessCopied> owners) {
    */
   public boolean isAdoptedBy(LinkDefinition link, AccessItem item) {
     return link.reverses() && owners.get(item) == null;
+  }
+
+  /** Whether a user has a credential, for any mechanism, that a link has not set. */
+  public boolean hasOtherCredential(ClusterImage image, String link, String user) {
+    return ScramMechanism.mechanismNames().stream()
+        .map(mechanism -> new CredentialName(user, mechanism))
+        .anyMatch(name -> name.in(image) != null && !isBy(link, AccessItem.of(name)));
   }
 
   CopiedAccess with(AccessCopied one) {

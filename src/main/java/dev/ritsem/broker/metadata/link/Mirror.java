@@ -10,8 +10,8 @@ import java.util.stream.Stream;
  * The source of a mirror topic. It outlasts the topic, as the evidence that its ID has been used
  * here.
  *
- * @param caughtUpAtMs a time whose records it has completely, or else that of its creation. Only
- *     kept up to date for a compacted topic
+ * @param caughtUpAtMs a time whose records it has completely, or else that of its creation, or 0
+ *     after a reversal. Only kept up to date for a compacted topic
  * @param stopped the partitions that are never copied again
  */
 public record Mirror(
@@ -22,6 +22,14 @@ public record Mirror(
     List<MirrorStop> stopped) {
   public Mirror {
     stopped = List.copyOf(stopped);
+  }
+
+  /**
+   * Whether it was an ordinary topic, whose records its source may lack, and has not caught up
+   * since.
+   */
+  public boolean isUnconfirmed() {
+    return caughtUpAtMs == 0;
   }
 
   /** The numbers of the stopped partitions. */

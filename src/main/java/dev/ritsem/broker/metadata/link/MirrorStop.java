@@ -13,6 +13,8 @@ public record MirrorStop(int partition, Reason reason, long endOffset) {
         "the source has lost or replaced records before offset %s, so this may be their last copy"),
     COMPACTED(
         "the mirror was behind at offset %s for longer than delete.retention.ms, and the source has compacted the records after it. It may have missed tombstones or transaction markers"),
+    UNCONFIRMED(
+        "the source has deleted its records up to offset %s, so it is not known whether it had those of this cluster"),
     OLD_FORMAT("the source has records in a message format before Kafka 0.11 at offset %s"),
     BAD_OFFSETS("the source's batches do not continue at offset %s");
 

@@ -46,7 +46,7 @@ public final class MirrorTopics {
   private static final String LINK = LinkConfigs.LINK;
 
   /** The configs that clients cannot change. */
-  static final List<String> SET_BY_LINKS = List.of(LINK, LinkConfigs.COPIED_FROM);
+  private static final List<String> SET_BY_LINKS = List.of(LINK, LinkConfigs.COPIED_FROM);
 
   /** The beginnings of the configs that depend on a cluster's brokers, storage or tools. */
   private static final List<String> LOCAL_CONFIGS =

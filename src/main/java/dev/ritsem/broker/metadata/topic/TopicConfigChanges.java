@@ -15,6 +15,7 @@ import dev.ritsem.broker.metadata.controller.RequestLimits;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
+import dev.ritsem.wire.calls.LinkConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,7 @@ final class TopicConfigChanges {
     Map<String, String> present = topic == null ? Map.of() : topic.configs();
     Map<String, String> after = new TreeMap<>(present);
     if (alteration.replaceAll()) {
-      after.keySet().retainAll(MirrorTopics.SET_BY_LINKS);
+      after.keySet().retainAll(LinkConfigs.ALL);
     }
     for (ConfigOperation operation : alteration.operations()) {
       String value = operation.applyTo(list(image, operation.key(), present));

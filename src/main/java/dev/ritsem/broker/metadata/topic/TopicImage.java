@@ -60,6 +60,11 @@ public record TopicImage(
     return TopicSettings.own(setting, configs);
   }
 
+  /** Whether it refuses records and group offsets, because a link moves its service away. */
+  public boolean isFenced() {
+    return !own(TopicSettings.FENCED).isEmpty();
+  }
+
   public boolean internal() {
     return SystemTopics.isInternal(name);
   }

@@ -747,7 +747,7 @@ public final class LeaderRole implements ReplicaRole {
   @Override
   public void reconfigure(LogConfig next) {
     config = next;
-    barrier = WriteBarrier.of(isMirror, next);
+    barrier = WriteBarrier.of(isMirror || next.isMirror(), next);
     long before = core.highWatermark();
     core.minInSyncReplicas(next.minInsyncReplicas());
     progressed(before);

@@ -10,7 +10,8 @@ import dev.ritsem.wire.record.RecordBatch;
 enum WriteBarrier {
   NONE(""),
   MIRROR("The topic is a read-only mirror until its link is promoted"),
-  FENCE("The topic is fenced (ritsem.fenced), because a link moves its service to another cluster");
+  FENCE(
+      "The topic is fenced (ritsem.fenced.by), because a link moves its service to another cluster");
 
   private final String message;
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,8 +45,6 @@ final class LinkResyncCommand extends NamedLinkCommand {
 
   @Override
   protected int run(ClusterSession cluster) {
-    // Fails unless the source can be read, and thus has something to copy.
-    var _ = cluster.request(admin -> admin.compareLink(name()));
     List<MirrorPartition> stopped =
         LinkStatus.require(cluster, name()).partitions().stream()
             .filter(one ->
@@ -70,6 +69,9 @@ final class LinkResyncCommand extends NamedLinkCommand {
           "nothing was changed. To delete %s and copy %s again, add --yes"
               .formatted(String.join(", ", names), names.size() == 1 ? "it" : "them"));
     }
+    // This reads no records, but fails unless the source still has the topic.
+    names.forEach(topic ->
+        cluster.request(admin -> admin.verifyMirror(new TopicPartition(topic, 0), Long.MAX_VALUE)));
     names.forEach(topic -> delete(cluster, topic));
     return report(
         "Link %s copies %s again. The old records are kept like those of any deleted topic."

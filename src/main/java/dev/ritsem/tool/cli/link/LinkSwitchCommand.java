@@ -9,6 +9,7 @@ import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.Plural;
+import dev.ritsem.wire.calls.LinkConfigs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ final class LinkSwitchCommand extends NamedLinkCommand {
   /** Between two readings of the source. Writes that were in flight at the fence end meanwhile. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Behind the source's own fence, nothing is in flight. */
+  /** The source confirms its own fence, so no pause is needed for writes in flight. */
   private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
 
   @Option(
@@ -74,11 +75,13 @@ final class LinkSwitchCommand extends NamedLinkCommand {
   protected int run(ClusterSession cluster) {
     LinkDescription link = LinkStatus.require(cluster, name());
     if (link.state() == LinkDescription.State.PROMOTED) {
+      // A failover of the controller can have cut the promotion short.
+      cluster.request(admin -> admin.promoteLink(name()));
       return report("Link %s is promoted already.".formatted(name()), "promoted");
     }
     if (cancels) {
       cluster.request(admin -> admin.unfenceLinkSource(name()));
-      return report("The source of link %s is not fenced.".formatted(name()), "cancelled");
+      return report("Link %s does not fence its source.".formatted(name()), "cancelled");
     }
     LinkBacklog before = await(cluster, PAUSE, backlog -> true);
     before.notices().forEach(cluster::notice);
@@ -87,6 +90,12 @@ final class LinkSwitchCommand extends NamedLinkCommand {
     // A link with a prefix is a rehearsal, which must not stop production.
     boolean fencesSource =
         fence == null && before.fence() != Fence.UNSUPPORTED && link.link().prefix().isEmpty();
+    if (before.fence() == Fence.FOREIGN && link.link().prefix().isEmpty()) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "the link is not promoted, because another cluster has the service: the source's topics are its mirrors, or are fenced for it (%s). Copy from that cluster"
+              .formatted(LinkConfigs.FENCED));
+    }
     if (dryRun) {
       return report(
           "The switch is possible%s. Left to copy: %s in %s."
@@ -136,7 +145,7 @@ final class LinkSwitchCommand extends NamedLinkCommand {
 
   /** The source may have got a topic since the fence. */
   private boolean isFinal(ClusterSession cluster, LinkBacklog backlog) {
-    if (backlog.fence() == Fence.OPEN && backlog.partitions() > 0) {
+    if (backlog.fence() != Fence.CLOSED && backlog.partitions() > 0) {
       cluster.request(admin -> admin.fenceLinkSource(name()));
       return false;
     }
@@ -214,7 +223,7 @@ final class LinkSwitchCommand extends NamedLinkCommand {
       return "clients still write to the source, or commit offsets there";
     }
     if (backlog.isEmpty()) {
-      return "the source's leaders have not confirmed the fence";
+      return "the source's brokers have not confirmed the fence";
     }
     return backlog.unsettled() > 0
         ? "the source has open transactions or unreplicated records"

@@ -48,6 +48,7 @@ import dev.ritsem.broker.metadata.topic.TopicResult;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.wire.calls.LinkConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -344,6 +345,7 @@ public final class ClusterFixture {
             "ritsem.min.insync.racks",
             "ritsem.copied.from",
             "ritsem.mirror.link",
+            "ritsem.fenced.by",
             "many.members",
             "unclean.leader.election.enable");
 
@@ -365,8 +367,7 @@ public final class ClusterFixture {
         }
         boolean valid =
             key.equals("many.members")
-                || key.equals("ritsem.mirror.link")
-                || key.equals("ritsem.copied.from")
+                || LinkConfigs.ALL.contains(key)
                 || key.equals("unclean.leader.election.enable")
                 || (key.equals("cleanup.policy")
                     ? value.matches("(|delete|compact)(,(delete|compact))*")

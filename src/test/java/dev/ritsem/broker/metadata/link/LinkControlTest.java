@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.TopicId;
+import dev.ritsem.broker.metadata.config.ConfigAlteration;
+import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
@@ -20,15 +22,19 @@ import dev.ritsem.broker.metadata.topic.DeletedTopicRequest.UndeleteTopic;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.broker.metadata.topic.MirrorTopics.Shape;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRef;
+import dev.ritsem.broker.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
+import dev.ritsem.wire.calls.LinkConfigs;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.Original;
 import dev.ritsem.wire.protocol.WireIds;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -159,6 +165,24 @@ class LinkControlTest {
     ask(new UndeleteTopic(SOURCE_ID));
 
     assertThat(ask(new ChangeLinkState("east", LinkState.PROMOTED))).isOne();
+  }
+
+  @Test
+  void replacingAllConfigsKeepsAFence() {
+    cluster.created("own", 1, 1);
+    cluster.image =
+        cluster.image.apply(
+            new TopicConfigsChanged(
+                cluster.topic("own").id(), Map.of(LinkConfigs.FENCED, "c/east"), Set.of()));
+
+    ask(
+        new AlterTopicConfigs(
+            List.of(
+                new ConfigAlteration(
+                    "own", List.of(ConfigOperation.set("retention.ms", "1")), true)),
+            false));
+
+    assertThat(cluster.topic("own").configs()).containsOnlyKeys("retention.ms", LinkConfigs.FENCED);
   }
 
   @Test

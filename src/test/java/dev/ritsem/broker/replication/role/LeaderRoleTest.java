@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.LeaderEpoch;
+import dev.ritsem.broker.log.config.LogConfig;
+import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.topic.IsrMember;
 import dev.ritsem.broker.metadata.topic.IsrProposal;
 import java.util.List;
@@ -67,6 +69,17 @@ class LeaderRoleTest extends LeaderFixture {
         told::incrementAndGet,
         null,
         request.requester());
+  }
+
+  @Test
+  void aTopicTakesNothingFromTheMomentItIsAMirror() {
+    LeaderRole leading = leading(SELF);
+
+    leading.reconfigure(LogConfig.defaults().with(TopicSettings.MIRROR_LINK, "west"));
+    leading.append(Batches.leaderOnly("a"), answers);
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
+    assertThat(log.view().logEndOffset()).isZero();
   }
 
   @Test

@@ -2,7 +2,6 @@ package dev.ritsem.broker.server.handler.group;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.broker.coordinator.group.offset.CommitOffsets;
-import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -80,7 +79,7 @@ final class OffsetsToCommit {
         place.setErrorCode(missing.code());
       } else if (found.partition(partition) == null) {
         place.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
-      } else if (found.own(TopicSettings.FENCED)) {
+      } else if (found.isFenced()) {
         place.setErrorCode(behindFence.code());
       } else {
         places.add(place);

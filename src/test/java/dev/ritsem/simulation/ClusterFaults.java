@@ -3,6 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.topic.DeletedTopicsImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import java.nio.file.Path;
@@ -269,6 +270,11 @@ final class ClusterFaults {
     cluster
         .trace()
         .fault("broker %s gets the image of version %d".formatted(broker, old.version()));
+    for (TopicImage topic : TopicsImage.of(old).all()) {
+      if (DeletedTopicsImage.findUnpurged(cluster.observer().image(), topic.id()) == null) {
+        cluster.observer().report(invariant -> invariant.startsWithPurged(broker, topic.name()));
+      }
+    }
     cluster.start(broker, old);
     if (random.nextBoolean()) {
       cutOff(broker, false);

@@ -231,7 +231,7 @@ final class ClusterObserver {
       if (leads || partition.hasLedUnseen(broker, open.view(), registration(partition))) {
         commit(partition, broker, open.view());
       }
-      expire(partition);
+      expire(partition.log());
       invariants.forEach(
           invariant -> invariant.startsAt(partition.log(), broker, open.logStartOffset()));
     }
@@ -261,7 +261,7 @@ final class ClusterObserver {
         && !partition.isKnownToLead(broker, view.leaderEpoch())) {
       partition.beginsToLead(broker, view.leaderEpoch());
       leaderships++;
-      expire(partition);
+      expire(partition.log());
       ReplicaSight sight = partition.sight(broker);
       invariants.forEach(invariant ->
           invariant.leads(partition.log(), sight, view.leaderEpoch(), log.logEndOffset()));
@@ -283,10 +283,9 @@ final class ClusterObserver {
     }
   }
 
-  private void expire(ObservedPartition partition) {
-    partition
-        .log()
-        .expire(MachineClock.START_MS + scheduler.nowMs() + 2L * scenario.clockOffsetMsMax());
+  /** Applies the retention to a log. */
+  void expire(CommittedLog log) {
+    log.expire(MachineClock.START_MS + scheduler.nowMs() + 2L * scenario.clockOffsetMsMax());
   }
 
   /** A broker has stopped in order. It need not have opened the files of a former replica. */
@@ -308,7 +307,7 @@ final class ClusterObserver {
   /** Compares all disks with the committed logs. */
   void checkDisks() {
     for (ObservedPartition partition : partitions.values()) {
-      expire(partition);
+      expire(partition.log());
       PartitionRegistration registration = registration(partition);
       List<ReplicaSight> replicas = registration.replicas().stream().map(partition::sight).toList();
       invariants.forEach(invariant -> invariant.disks(partition.log(), registration, replicas));

@@ -89,8 +89,8 @@ final class Links extends ClusterMutation {
   private final Map<TopicIdPartition, CommittedLog> sources = new HashMap<>();
 
   /**
-   * The end of the source's log when a group's client sent an offset, by the mirror's group and the
-   * offset.
+   * The end of the source's log when a group's client sent an offset, by the source's topic, the
+   * mirror's group and the offset.
    */
   private final Map<String, NavigableMap<Long, Long>> endsAtCommit = new HashMap<>();
 
@@ -176,7 +176,8 @@ final class Links extends ClusterMutation {
             Objects.requireNonNull(running).observer().clientPartitions();
         if (partitions.size() == 1) {
           endsAtCommit
-              .computeIfAbsent(PREFIX + group, first -> new TreeMap<>())
+              .computeIfAbsent(
+                  partitions.getFirst().id().topicId() + PREFIX + group, first -> new TreeMap<>())
               .put(offset, partitions.getFirst().log().endOffset());
         }
       }
@@ -348,7 +349,8 @@ final class Links extends ClusterMutation {
                             Math.max(
                                 offset,
                                 endsAtCommit
-                                    .getOrDefault(commit.groupId(), new TreeMap<>())
+                                    .getOrDefault(
+                                        mirror.sourceId() + commit.groupId(), new TreeMap<>())
                                     .getOrDefault(offset, 0L));
                         if (mirror.committedEnd() < required) {
                           throw new AssertionError(

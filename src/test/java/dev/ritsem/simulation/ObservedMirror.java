@@ -1,6 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.read.LogView;
@@ -50,6 +51,9 @@ final class ObservedMirror {
   private final Map<String, Integer> checkedFiles = new HashMap<>();
   private long committedEnd;
 
+  /** Where the markers of a promotion begin, which expire like any record. */
+  private long firstOwnOffset = Long.MAX_VALUE;
+
   /** The one broker on which faults may alter its files. */
   private @Nullable BrokerId damaged;
 
@@ -57,6 +61,10 @@ final class ObservedMirror {
     this.cluster = cluster;
     this.id = id;
     this.source = source;
+  }
+
+  TopicId sourceId() {
+    return source.partition().topicId();
   }
 
   boolean exists() {
@@ -146,10 +154,13 @@ final class ObservedMirror {
         .anyMatch(file -> file.toString().contains("/" + id.topicPartition()));
   }
 
-  /** Whether another replica would keep all committed records, even if it lost power. */
+  /**
+   * Whether another replica would keep all records, even if it lost power. See {@link
+   * Exclusion#UNCOMMITTED_RECORDS} for why the uncommitted ones count.
+   */
   boolean survives(DamageTrial damage) {
     BrokerId victim = damage.victim().id();
-    BitSet held = offsetsIn(batchesOn(damage.before())).get(0, (int) committedEnd());
+    BitSet held = offsetsIn(batchesOn(damage.before()));
     return (damaged == null || damaged.equals(victim))
         && registration().replicas().stream()
             .filter(broker -> !broker.equals(victim))
@@ -177,6 +188,10 @@ final class ObservedMirror {
 
   void check() {
     long committed = committedEnd();
+    if (isPromoted()) {
+      // Its retention goes on after the source's topic is deleted.
+      cluster.observer().expire(source);
+    }
     for (BrokerId broker : cluster.brokers()) {
       for (Path file :
           broker.equals(damaged) ? List.<Path>of() : segments(cluster.machine(broker).disk())) {
@@ -190,7 +205,7 @@ final class ObservedMirror {
       logOn(broker)
           .ifPresent(log ->
               require(
-                  log.logStartOffset() <= source.deletableBefore(),
+                  Math.min(log.logStartOffset(), firstOwnOffset) <= source.deletableBefore(),
                   "MirrorLosesNothing",
                   "broker %s starts at %d".formatted(broker, log.logStartOffset())));
       viewOn(broker)
@@ -231,6 +246,9 @@ final class ObservedMirror {
   }
 
   private void check(BrokerId broker, StoredBatch batch) {
+    if (isOwn(batch)) {
+      firstOwnOffset = Math.min(firstOwnOffset, batch.baseOffset());
+    }
     require(
         !isOwn(batch) || (isPromoted() && isAbort(batch)),
         "MirrorEpochsStayBelow",
@@ -264,10 +282,21 @@ final class ObservedMirror {
 
   private List<Path> segments(SimulatedDisk disk) {
     return cluster.scenario().logDirectories().stream()
-        .flatMap(directory ->
-            disk.filesBelow(directory.resolve(id.topicPartition().toString())).stream())
+        .flatMap(
+            directory -> filesIn(directory.resolve(id.topicPartition().toString()), disk).stream())
         .filter(SegmentScanner::isSegment)
         .toList();
+  }
+
+  /** A broker with an old image can still have an earlier mirror under the same name. */
+  private List<Path> filesIn(Path directory, SimulatedDisk disk) {
+    List<Path> files = disk.filesBelow(directory);
+    boolean isOfAnother =
+        files.stream()
+            .map(Path::toString)
+            .anyMatch(
+                name -> name.endsWith(".journaled") && !name.endsWith(id.topicId() + ".journaled"));
+    return isOfAnother ? List.of() : files;
   }
 
   private static List<StoredBatch> batchesIn(byte[] bytes) {

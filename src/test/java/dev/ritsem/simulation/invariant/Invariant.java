@@ -31,6 +31,9 @@ public interface Invariant {
   /** At the start of a run with disk faults or an unclean election. */
   default void disksMayLoseData() {}
 
+  /** A broker starts with an old image, which has a topic whose files it has rightly removed. */
+  default void startsWithPurged(BrokerId broker, String topic) {}
+
   /** A broker has logged a warning or an error. */
   default void warned(BrokerId broker, String message) {}
 

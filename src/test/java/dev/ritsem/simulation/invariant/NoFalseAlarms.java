@@ -25,10 +25,18 @@ public final class NoFalseAlarms implements Invariant {
   private static final Pattern STARTS_OVER =
       Pattern.compile("(\\S+): the log ends at offset \\d+, and the leader has removed tombstones");
 
+  private static final Pattern MISSES_LOG =
+      Pattern.compile("(\\S+)-\\d+: the log has lost offsets 0-");
+
   private record Replica(BrokerId broker, String partition) {}
 
   /** These may report a short log until they are in sync again. */
   private final Set<Replica> startedOver = new HashSet<>();
+
+  /**
+   * By the names of topics: until it has a newer image, such a broker is right to miss their logs.
+   */
+  private final Set<Replica> purged = new HashSet<>();
 
   private boolean lossIsPossible;
 
@@ -43,7 +51,16 @@ public final class NoFalseAlarms implements Invariant {
   }
 
   @Override
+  public void startsWithPurged(BrokerId broker, String topic) {
+    purged.add(new Replica(broker, topic));
+  }
+
+  @Override
   public void warned(BrokerId broker, String message) {
+    Matcher missesLog = MISSES_LOG.matcher(message);
+    if (missesLog.lookingAt() && purged.contains(new Replica(broker, missesLog.group(1)))) {
+      return;
+    }
     Matcher startsOver = STARTS_OVER.matcher(message);
     if (startsOver.lookingAt()) {
       startedOver.add(new Replica(broker, startsOver.group(1)));

@@ -23,6 +23,8 @@ final class CleanShutdownMark {
   private static final String FILE = ".kafka_cleanshutdown";
   private static final Pattern BROKER_EPOCH = Pattern.compile("\"brokerEpoch\":(\\d{1,18})}");
 
+  private static final Pattern TRASH_BYTES = Pattern.compile("\"trashBytes\":(\\d{1,18})");
+
   private final Disk disk;
   private final Path directory;
   private final Path file;
@@ -37,11 +39,19 @@ final class CleanShutdownMark {
     return disk.exists(file);
   }
 
-  /** The broker epoch in a mark that exists; {@link #NO_BROKER_EPOCH} if it has none. */
-  long brokerEpoch() {
+  /**
+   * The broker epoch in a mark that exists; {@link #NO_BROKER_EPOCH} if it has none.
+   *
+   * @param trashBytes of the deleted topics now. No checkpoint lists those, so only this tells that
+   *     they have lost records
+   */
+  long brokerEpoch(long trashBytes) {
     try {
-      Matcher epoch = BROKER_EPOCH.matcher(AtomicFile.readText(disk, file));
-      return epoch.find() ? Long.parseLong(epoch.group(1)) : NO_BROKER_EPOCH;
+      String text = AtomicFile.readText(disk, file);
+      Matcher epoch = BROKER_EPOCH.matcher(text);
+      Matcher trash = TRASH_BYTES.matcher(text);
+      boolean hasItsTrash = trashBytes == (trash.find() ? Long.parseLong(trash.group(1)) : 0);
+      return hasItsTrash && epoch.find() ? Long.parseLong(epoch.group(1)) : NO_BROKER_EPOCH;
     } catch (IOException e) {
       LOG.warn("{} cannot be read; the controller will prefer other replicas as leaders", file, e);
       return NO_BROKER_EPOCH;
@@ -54,7 +64,9 @@ final class CleanShutdownMark {
     disk.forceDirectory(directory);
   }
 
-  void write(long brokerEpoch) throws IOException {
-    AtomicFile.replaceDurably(disk, file, "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "}");
+  void write(long brokerEpoch, long trashBytes) throws IOException {
+    String trash = trashBytes == 0 ? "" : "\"trashBytes\":" + trashBytes + ",";
+    AtomicFile.replaceDurably(
+        disk, file, "{\"version\":0," + trash + "\"brokerEpoch\":" + brokerEpoch + "}");
   }
 }

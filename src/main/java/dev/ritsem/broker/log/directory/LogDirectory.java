@@ -127,7 +127,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     this.checkpoints = new Checkpoints(disk, path, cleanShutdown, present);
     this.previousBrokerEpoch =
         cleanShutdown && !closedLogs.haveChanged() && !checkpoints.hasLostAny()
-            ? mark.brokerEpoch()
+            ? mark.brokerEpoch(trash.sizeInBytes())
             : CleanShutdownMark.NO_BROKER_EPOCH;
     if (cleanShutdown) {
       mark.remove();
@@ -486,7 +486,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     checkpoints.writeLogStartOffsets(() -> logs);
     try {
       ClosedLogs.write(disk, path, logs);
-      mark.write(brokerEpoch);
+      mark.write(brokerEpoch, trash.sizeInBytes());
     } catch (IOException e) {
       throw new LogIoException("write the clean shutdown marker in", path, e);
     } finally {

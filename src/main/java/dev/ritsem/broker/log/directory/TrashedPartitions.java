@@ -116,6 +116,11 @@ public final class TrashedPartitions {
     return trashed.containsKey(Key.of(id));
   }
 
+  /** The size of all segments. Blocks. */
+  long sizeInBytes() {
+    return all().stream().mapToLong(this::sizeInBytes).sum();
+  }
+
   /** The size of a partition's segments; 0 if it is not here. Blocks. */
   public long sizeInBytes(TopicIdPartition id) {
     Trashed one = trashed.get(Key.of(id));

@@ -35,6 +35,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LogDirectoryTest {
@@ -294,6 +295,24 @@ class LogDirectoryTest {
     LogDirectory third = open();
     assertThat(third.cleanShutdown()).isFalse();
     assertThat(third.previousBrokerEpoch()).isEqualTo(-1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, -1"})
+  void aCleanShutdownProvesNothingOnceADeletedPartitionHasVanished(
+      boolean vanishes, long brokerEpoch) {
+    LogDirectory directory = open();
+    Log log = log(directory);
+    log.appendAsLeader(TestBatches.of(1, "a"), 0);
+    log.close();
+    directory.trash().put(log.id(), log.directory(), new OpenState(true, 1, 0, 1));
+    directory.closeCleanly(List.of(), 1);
+
+    disk.directories().stream()
+        .filter(one -> vanishes && one.toString().endsWith("-trash"))
+        .forEach(disk::loseDirectory);
+
+    assertThat(open().previousBrokerEpoch()).isEqualTo(brokerEpoch);
   }
 
   /** A compacted log is not among the closed logs, whose sizes are checked. */

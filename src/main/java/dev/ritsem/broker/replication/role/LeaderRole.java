@@ -531,7 +531,7 @@ public final class LeaderRole implements ReplicaRole {
    */
   public long deleteRecordsBefore(long beforeOffset) {
     if (isMirror) {
-      throw new WireException(ErrorCode.POLICY_VIOLATION, barrier.message());
+      throw new WireException(ErrorCode.POLICY_VIOLATION, WriteBarrier.MIRROR.message());
     }
     if (!config.deletes()) {
       throw new WireException(
@@ -747,7 +747,7 @@ public final class LeaderRole implements ReplicaRole {
   @Override
   public void reconfigure(LogConfig next) {
     config = next;
-    barrier = WriteBarrier.of(isMirror || next.isMirror(), next);
+    barrier = WriteBarrier.of(isMirror, next);
     long before = core.highWatermark();
     core.minInSyncReplicas(next.minInsyncReplicas());
     progressed(before);

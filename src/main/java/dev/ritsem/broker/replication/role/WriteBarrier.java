@@ -10,6 +10,7 @@ import dev.ritsem.wire.record.RecordBatch;
 enum WriteBarrier {
   NONE(""),
   MIRROR("The topic is a read-only mirror until its link is promoted"),
+  PROMOTION("The topic is being promoted"),
   FENCE(
       "The topic is fenced (ritsem.fenced.by), because a link moves its service to another cluster");
 
@@ -19,9 +20,15 @@ enum WriteBarrier {
     this.message = message;
   }
 
-  static WriteBarrier of(boolean isMirror, LogConfig config) {
-    if (isMirror) {
+  /**
+   * @param wasMirror when the leader's role began. A new role follows each change
+   */
+  static WriteBarrier of(boolean wasMirror, LogConfig config) {
+    if (config.isMirror()) {
       return MIRROR;
+    }
+    if (wasMirror) {
+      return PROMOTION;
     }
     return config.isFenced() ? FENCE : NONE;
   }
@@ -34,7 +41,7 @@ enum WriteBarrier {
   boolean stops(RecordBatch batch, Log log) {
     return switch (this) {
       case NONE -> false;
-      case MIRROR -> true;
+      case MIRROR, PROMOTION -> true;
       case FENCE -> !batch.isControl() || !log.producers().hasOpenTransaction(batch.producerId());
     };
   }
@@ -50,7 +57,7 @@ enum WriteBarrier {
       boolean waits = this == FENCE && log.highWatermark() < log.logEndOffset();
       return waits ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.NONE;
     }
-    return this == MIRROR || batch.isTransactional()
+    return this == MIRROR || (this == FENCE && batch.isTransactional())
         ? ErrorCode.POLICY_VIOLATION
         : ErrorCode.NOT_ENOUGH_REPLICAS;
   }

@@ -10,6 +10,7 @@ import dev.ritsem.broker.metadata.broker.BrokersImage;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
 import dev.ritsem.broker.metadata.link.LinksImage;
+import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -77,6 +78,12 @@ public final class PartitionLookup {
         ErrorCode.NOT_LEADER_OR_FOLLOWER,
         "For requests intended only for the leader, this error indicates that the broker is not"
             + " the current leader.");
+  }
+
+  /** Whether a link copies a topic, by the newest metadata. */
+  public boolean isMirror(TopicId id) {
+    TopicImage topic = topic(id);
+    return topic != null && !MirrorTopics.linkOf(topic).isEmpty();
   }
 
   /** See {@link LinksImage#isAmbiguous}. */

@@ -83,6 +83,17 @@ class LeaderRoleTest extends LeaderFixture {
   }
 
   @Test
+  void producersRetryWhileAMirrorIsPromoted() {
+    config = config.with(TopicSettings.MIRROR_LINK, "east");
+    LeaderRole leading = leading(SELF);
+
+    leading.reconfigure(LogConfig.defaults());
+    leading.append(Batches.leaderOnly("a"), answers);
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+  }
+
+  @Test
   void withoutTheLeaseNothingIsStored() {
     LeaderRole leading = leading(SELF);
     lease.set(false);

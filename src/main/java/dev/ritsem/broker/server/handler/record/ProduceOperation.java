@@ -317,6 +317,11 @@ final class ProduceOperation {
       throw new WireException(ErrorCode.REQUEST_TIMED_OUT);
     }
     LogConfig config = partition.view().config();
+    if (config.isMirror() && !partitions.isMirror(partition.id().topicId())) {
+      // The replica has not heard of the promotion yet.
+      partition.refused(batch, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      throw new WireException(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
     BatchRules rules = rulesOf(partition.id().topic(), config.batchRules());
     SchemaCheck check = part.schemaCheck(partition, config);
     try {

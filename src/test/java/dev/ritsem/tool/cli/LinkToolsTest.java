@@ -281,6 +281,17 @@ class LinkToolsTest extends LinkedNodes {
   }
 
   @Test
+  void commandsAtTheWrongClusterOrTimeSaySo() {
+    assertThat(link(source, "create", "self", "--from", source.bootstrapServers()).err())
+        .contains("has this cluster's ID")
+        .doesNotContain("Delete it");
+    create();
+
+    Patience.awaitAsserted(
+        () -> assertThat(link("promote", "east").err()).contains("The source still responds"));
+  }
+
+  @Test
   void aFenceThatFailsPromotesNothing() throws IOException {
     create();
     Path fence =

@@ -43,6 +43,11 @@ record MirrorDecisions(
     if (topic == null) {
       return create(nowMs);
     }
+    if (MirrorTopics.linkOf(topic).isEmpty()
+        && source.originals().getFirst().equals(here(topic.id()))) {
+      throw WireException.invalidRequest(
+          "The source has this cluster's ID. Create the link in the cluster that is to get the copies.");
+    }
     if (MirrorTopics.linkOf(topic).isEmpty() && isCopyOf(topic.id())) {
       return demote(topic);
     }
@@ -64,8 +69,11 @@ record MirrorDecisions(
 
   /** Whether the source's topic descends from one of this cluster. */
   private boolean isCopyOf(TopicId own) {
-    Original here = new Original(image.clusterId(), WireIds.uuid(own));
-    return source.originals().stream().skip(1).anyMatch(here::equals);
+    return source.originals().stream().skip(1).anyMatch(here(own)::equals);
+  }
+
+  private Original here(TopicId topic) {
+    return new Original(image.clusterId(), WireIds.uuid(topic));
   }
 
   private List<MetadataEvent> create(long nowMs) {

@@ -25,9 +25,9 @@ import picocli.CommandLine.Option;
 final class LinkPromoteCommand extends NamedLinkCommand {
   private static final String RISKS =
       """
-      The source's records since LAG-SECONDS ago may be missing, and consumers repeat what they have
-      read since the group offsets were copied. Open transactions are aborted, although the source may
-      have committed them. The leaders log each of them.\
+      The source's newest records may be missing: those of the lag, or any number if that is unknown.
+      Consumers repeat what they have read since the group offsets were copied. Open transactions are
+      aborted, although the source may have committed them. The leaders log each of them.\
       """;
 
   @Option(
@@ -40,17 +40,29 @@ final class LinkPromoteCommand extends NamedLinkCommand {
     Optional<LinkDescription> before = LinkStatus.find(cluster, name());
     before.ifPresent(link -> LinkStatus.print(link, err()));
     cluster.notice(System.lineSeparator() + RISKS);
+    boolean isRehearsal = before.filter(link -> !link.link().prefix().isEmpty()).isPresent();
+    if (!isRehearsal && before.filter(LinkPromoteCommand::reachesSource).isPresent()) {
+      cluster.notice(
+          "The source still responds, so both clusters would take writes. '%s' loses nothing."
+              .formatted(command("switch")));
+    }
     if (!agreed) {
       throw new ToolException(
           ExitCode.FAILED, "nothing was changed. To promote the link, add --yes");
     }
     cluster.request(admin -> admin.promoteLink(name()));
     return report(
-        "Promoted link %s. Keep clients away from the source, whose records now differ."
-            .formatted(name()),
+        "Promoted link %s.%s"
+            .formatted(
+                name(),
+                isRehearsal ? "" : " Keep clients away from the source, whose records now differ."),
         new JsonObject()
             .with("link", name())
             .with("result", "promoted")
             .with("before", before.map(LinkStatus::json).orElse(null)));
+  }
+
+  private static boolean reachesSource(LinkDescription link) {
+    return link.state() == LinkDescription.State.FOLLOWING && link.isHealthy();
   }
 }

@@ -74,7 +74,7 @@ final class LinkResyncCommand extends NamedLinkCommand {
         cluster.request(admin -> admin.verifyMirror(new TopicPartition(topic, 0), Long.MAX_VALUE)));
     names.forEach(topic -> delete(cluster, topic));
     return report(
-        "Link %s copies %s again. The old records are kept like those of any deleted topic."
+        "Link %s copies %s again. To undelete an old mirror, pause the link and delete the new one first."
             .formatted(name(), String.join(", ", names)),
         new JsonObject().with("link", name()).with("result", "resynced").with("topics", names));
   }

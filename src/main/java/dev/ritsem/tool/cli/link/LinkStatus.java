@@ -30,8 +30,8 @@ final class LinkStatus {
 
   static LinkDescription require(ClusterSession cluster, String name) {
     return find(cluster, name)
-        .orElseThrow(
-            () -> new ToolException(ExitCode.FAILED, "there is no link '%s'".formatted(name)));
+        .orElseThrow(() ->
+            new ToolException(ExitCode.FAILED, "this cluster has no link '%s'".formatted(name)));
   }
 
   static Optional<LinkDescription> find(ClusterSession cluster, String name) {

@@ -197,7 +197,10 @@ final class LinkSwitchCommand extends NamedLinkCommand {
         LinkBacklog backlog = cluster.request(admin -> admin.compareLink(name()));
         if (!backlog.problems().isEmpty()) {
           backlog.problems().forEach(cluster::notice);
-          throw notPromoted("it cannot copy everything");
+          throw new ToolException(
+              ExitCode.FAILED,
+              "the link is not promoted, because it cannot copy everything. '%s' says what to do"
+                  .formatted(command("status")));
         }
         if (isDone.test(backlog)) {
           return backlog;

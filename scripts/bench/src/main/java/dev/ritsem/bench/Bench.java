@@ -18,7 +18,7 @@ import java.util.Map;
  */
 public final class Bench {
   private static final String USAGE =
-      "scenarios: produce consume e2e small rawproduce startup failover wide nodes topics heap groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
+      "scenarios: produce consume e2e small rawproduce startup failover wide undelete link nodes topics heap groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
   private static final int READY_LIMIT_S = 60;
 
   private Bench() {}
@@ -104,6 +104,7 @@ public final class Bench {
       case "failover" -> FailoverScenario.run(parameters, measurement);
       case "wide" -> WideTopicScenario.run(parameters, measurement);
       case "undelete" -> UndeleteScenario.run(parameters, measurement);
+      case "link" -> LinkScenario.run(parameters, measurement);
       case "nodes" -> ManyNodesScenario.run(parameters, measurement);
       case "topics" -> ManyTopicsScenario.run(parameters, measurement);
       case "heap" -> LargeHeapScenario.run(parameters, measurement);
@@ -165,6 +166,9 @@ public final class Bench {
             "idle_cpu_cores",
             "restart_all_writable_s",
             "all_readable_s",
+            "mirror_mb_per_s",
+            "first_write_s",
+            "all_writable_s",
             "create_s",
             "created_heap_mb",
             "created_idle_cpu_cores",

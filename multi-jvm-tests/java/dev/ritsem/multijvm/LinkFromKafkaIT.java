@@ -8,18 +8,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -68,13 +75,46 @@ class LinkFromKafkaIT {
         List.of(
             produce(kafka, Map.of("compression.type", "zstd")),
             produce(kafka, Map.of("transactional.id", "t")));
+    ClientQuotaEntity client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, name));
+    Map<String, FutureTask<List<String>>> consumers = new TreeMap<>();
+    for (String protocol : isOldest ? List.of("classic") : List.of("classic", "consumer")) {
+      consumers.put(protocol, consumeUntilFenced(kafka, name + protocol, protocol));
+    }
     long committed;
     try (Admin admin = Clients.admin(kafka)) {
       committed = consumeSome(kafka, name);
       Clients.answer(admin.deleteRecords(Map.of(FIRST, RecordsToDelete.beforeOffset(1))).all());
+      Clients.answer(
+          admin
+              .alterUserScramCredentials(
+                  List.of(
+                      new UserScramCredentialUpsertion(
+                          "ada",
+                          new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096),
+                          "secret")))
+              .all());
+      Clients.answer(
+          admin
+              .alterClientQuotas(
+                  List.of(
+                      new ClientQuotaAlteration(
+                          client,
+                          List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e9)))))
+              .all());
     }
 
-    link("create", name, "--from", kafka.bootstrap(), "--replication-factor", "3").mustSucceed();
+    assertThat(
+            link(
+                    "create",
+                    name,
+                    "--from",
+                    kafka.bootstrap(),
+                    "--replication-factor",
+                    "3",
+                    "--access")
+                .mustSucceed()
+                .err())
+        .contains("Set them here: ada.");
     for (RealNode node : TARGET.nodes()) {
       node.kill();
       node.start();
@@ -85,7 +125,11 @@ class LinkFromKafkaIT {
     for (FutureTask<Void> producer : producers) {
       producer.get();
     }
-    link("switch", name).mustSucceed();
+    for (FutureTask<List<String>> consumer : consumers.values()) {
+      assertThat(consumer.get()).isNotEmpty();
+    }
+    assertThat(link("switch", name, "--verify").mustSucceed().err())
+        .contains("equal in every byte");
 
     for (int number = 0; number < PARTITIONS; number++) {
       for (String isolation : List.of("read_committed", "read_uncommitted")) {
@@ -95,11 +139,17 @@ class LinkFromKafkaIT {
             .isEqualTo(contents(kafka, partition, isolation));
       }
     }
+    for (var consumer : consumers.entrySet()) {
+      assertContinuesExactly(
+          name + consumer.getKey(), consumer.getKey(), consumer.getValue().get());
+    }
     assertThat(firstOffsetFor(name, isOldest ? "classic" : "consumer")).isEqualTo(committed);
     try (KafkaProducer<byte[], byte[]> producer = Clients.producer(TARGET, Map.of());
         Admin admin = Clients.admin(TARGET)) {
       assertThat(producer.send(new ProducerRecord<>(TOPIC, 0, null, new byte[1])).get().offset())
           .isGreaterThan(committed);
+      assertThat(Clients.answer(admin.describeClientQuotas(ClientQuotaFilter.all()).entities()))
+          .containsKey(client);
       Clients.answer(admin.deleteTopics(List.of(TOPIC)).all());
     }
   }
@@ -139,9 +189,62 @@ class LinkFromKafkaIT {
     return task;
   }
 
+  /**
+   * Commits after each poll, and returns the positions of the records. It stays behind, so that the
+   * switch has a backlog.
+   */
+  private FutureTask<List<String>> consumeUntilFenced(
+      RealNode node, String group, String protocol) {
+    FutureTask<List<String>> task =
+        new FutureTask<>(() -> {
+          List<String> read = new ArrayList<>();
+          try (KafkaConsumer<byte[], byte[]> consumer = member(node, group, protocol, 5)) {
+            while (!isFenced.get()) {
+              consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(positionOf(record)));
+              consumer.commitSync();
+              Stopwatch.start().holdUntil(Duration.ofMillis(20));
+            }
+          }
+          return read;
+        });
+    new Thread(task, "consumer").start();
+    return task;
+  }
+
+  /** The first record may have been deleted before the group read it. */
+  private static void assertContinuesExactly(String group, String protocol, List<String> before) {
+    List<String> all =
+        IntStream.range(0, PARTITIONS)
+            .mapToObj(number -> new TopicPartition(TOPIC, number))
+            .flatMap(partition ->
+                Clients.readAll(TARGET, partition, Map.of("isolation.level", "read_committed"))
+                    .stream())
+            .map(LinkFromKafkaIT::positionOf)
+            .sorted()
+            .toList();
+    List<String> read = new ArrayList<>(before);
+    read.remove("0@0");
+    try (KafkaConsumer<byte[], byte[]> consumer = member(TARGET, group, protocol, 500)) {
+      Deadline.in(LIMIT)
+          .await(
+              "the rest of the records",
+              () -> {
+                consumer
+                    .poll(Duration.ofMillis(100))
+                    .forEach(record -> read.add(positionOf(record)));
+                return read.size() >= all.size();
+              });
+    }
+    assertThat(read.stream().sorted().toList()).as(group).isEqualTo(all);
+  }
+
+  private static String positionOf(ConsumerRecord<?, ?> record) {
+    return record.partition() + "@" + record.offset();
+  }
+
   /** Returns the offset that the group has committed for the first partition: that of a record. */
   private static long consumeSome(RealNode node, String group) {
-    try (KafkaConsumer<byte[], byte[]> consumer = member(node, group, "classic")) {
+    try (KafkaConsumer<byte[], byte[]> consumer = member(node, group, "classic", 500)) {
       List<ConsumerRecord<byte[], byte[]>> read = new ArrayList<>();
       Deadline.in(LIMIT)
           .await(
@@ -157,7 +260,7 @@ class LinkFromKafkaIT {
   }
 
   private static long firstOffsetFor(String group, String protocol) {
-    try (KafkaConsumer<byte[], byte[]> consumer = member(TARGET, group, protocol)) {
+    try (KafkaConsumer<byte[], byte[]> consumer = member(TARGET, group, protocol, 500)) {
       List<ConsumerRecord<byte[], byte[]>> read = new ArrayList<>();
       Deadline.in(LIMIT)
           .await(
@@ -167,11 +270,21 @@ class LinkFromKafkaIT {
   }
 
   private static KafkaConsumer<byte[], byte[]> member(
-      Reachable nodes, String group, String protocol) {
+      Reachable nodes, String group, String protocol, int recordsPerPoll) {
     KafkaConsumer<byte[], byte[]> consumer =
         Clients.consumer(
             nodes,
-            Map.of("group.id", group, "group.protocol", protocol, "enable.auto.commit", false));
+            Map.of(
+                "group.id",
+                group,
+                "group.protocol",
+                protocol,
+                "enable.auto.commit",
+                false,
+                "isolation.level",
+                "read_committed",
+                "max.poll.records",
+                recordsPerPoll));
     consumer.subscribe(List.of(TOPIC));
     return consumer;
   }

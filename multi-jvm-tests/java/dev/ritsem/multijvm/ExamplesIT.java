@@ -38,7 +38,9 @@ class ExamplesIT {
           "exactly-once-copy",
           "3000 copies of 3000 records",
           "job-queue",
-          "dead letter: hopeless");
+          "dead letter: hopeless",
+          "switch",
+          "offset 3: the first order at west");
 
   private final Path root = Checkout.root();
 

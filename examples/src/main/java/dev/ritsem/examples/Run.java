@@ -11,6 +11,7 @@ import dev.ritsem.client.Consumer;
 import dev.ritsem.client.DrainingControl;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.Subscriptions;
+import dev.ritsem.client.admin.NewLink;
 import dev.ritsem.client.state.State;
 import dev.ritsem.client.state.StateSettings;
 import dev.ritsem.client.state.StatefulApplication;
@@ -32,7 +33,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -53,7 +56,9 @@ public final class Run {
               "exactly-once-copy",
               Run::exactlyOnceCopy,
               "job-queue",
-              Run::jobQueue));
+              Run::jobQueue,
+              "switch",
+              Run::switchOver));
 
   private interface Example {
     void run(RitsemCluster cluster) throws Exception;
@@ -210,6 +215,31 @@ public final class Run {
         StateSettings.create(id).withBootstrapServers(cluster.bootstrapServers()),
         topology,
         cluster.system());
+  }
+
+  private static void switchOver(RitsemCluster east) throws Exception {
+    TopicPartition orders = new TopicPartition("orders", 0);
+    east.createTopic("orders", 1, 1, Map.of());
+    write(east, List.of(record("orders", "tea"), record("orders", "jam")));
+    get(
+        east.admin()
+            .alterConsumerGroupOffsets("billing", Map.of(orders, new OffsetAndMetadata(1))));
+    try (RitsemCluster west = RitsemCluster.start()) {
+      get(west.admin().createLink(NewLink.from("east", east.bootstrapServers())));
+      write(east, List.of(record("orders", "scones")));
+      System.out.println("West copies east. Switching...");
+
+      get(new Switch(west.admin(), "east").run());
+      write(west, List.of(record("orders", "the first order at west")));
+      System.out.println(
+          "billing continues at offset "
+              + get(west.admin().listConsumerGroupOffsets("billing")).get(orders).offset());
+
+      get(east.admin().reverseLink(NewLink.from("west", west.bootstrapServers())));
+      System.out.println("East is the standby now, and has:");
+      read(east, "orders", 4)
+          .forEach(order -> System.out.println("offset " + order.offset() + ": " + order.value()));
+    }
   }
 
   private static ProducerRecord<String, String> record(String topic, String value) {

@@ -227,7 +227,7 @@ final class SourceTopics {
           new SourceTopic(
               name,
               Stream.concat(
-                      Stream.of(new Original(clusterId, topic.topicId())),
+                      Stream.of(new Original(clusterId, WireIds.topicId(topic.topicId()))),
                       own.copiedFrom().stream())
                   .toList(),
               own.isMirror(),

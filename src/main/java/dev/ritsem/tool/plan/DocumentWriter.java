@@ -200,7 +200,7 @@ public final class DocumentWriter {
         .forEach((name, link) -> {
           if (link.state() != LinkDescription.State.PROMOTED) {
             Map<String, Object> spec = LinkDocument.write(link.link());
-            spec.put("state", LinkComparison.state(link.state() == LinkDescription.State.PAUSED));
+            spec.put("state", LinksComparison.state(link.state() == LinkDescription.State.PAUSED));
             add("links/", LinkDocument.KIND, name, LinkDocument.NAME, spec);
           }
         });

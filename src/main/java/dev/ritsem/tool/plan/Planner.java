@@ -39,7 +39,7 @@ public final class Planner {
     new TopicComparison(planner, present).compare(wanted.topics());
     new SchemaComparison(planner, present).compare(wanted.schemas());
     new ConnectorComparison(planner, present).compare(wanted.connectors());
-    new LinkComparison(planner, present).compare(wanted.links().values());
+    new LinksComparison(planner, present).compare(wanted.links().values());
     new UserComparison(planner, present).compare(wanted.users().values());
     List.of(planner.changes, planner.refused, planner.extras)
         .forEach(list -> list.sort(Change.ORDER));

@@ -1,9 +1,9 @@
 package dev.ritsem.wire.calls;
 
+import dev.ritsem.base.TopicId;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId with neither commas nor slashes
  */
-public record Original(String clusterId, Uuid topicId) {
+public record Original(String clusterId, TopicId topicId) {
   /** How many a topic remembers. */
   public static final int KEPT_MAX = 16;
 
@@ -42,7 +42,7 @@ public record Original(String clusterId, Uuid topicId) {
     if (slash < 0) {
       throw new IllegalArgumentException("%s is not CLUSTER/TOPIC".formatted(text));
     }
-    return new Original(text.substring(0, slash), Uuid.fromString(text.substring(slash + 1)));
+    return new Original(text.substring(0, slash), TopicId.parse(text.substring(slash + 1)));
   }
 
   /** The reverse of {@link #parseAll}. */

@@ -6,7 +6,6 @@ import dev.ritsem.broker.metadata.link.LinkEvent.AccessCopied;
 import dev.ritsem.wire.calls.LinkDefinition;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
  * The ACLs, client quotas and credentials that links have created, each with the name of its link.
@@ -43,7 +42,7 @@ public record CopiedAccess(PersistentMap<AccessItem, AccessCopied> owners) {
 
   /** Whether a user has a credential, for any mechanism, that a link has not set. */
   public boolean hasOtherCredential(ClusterImage image, String link, String user) {
-    return ScramMechanism.mechanismNames().stream()
+    return Stream.of("SCRAM-SHA-256", "SCRAM-SHA-512")
         .map(mechanism -> new CredentialName(user, mechanism))
         .anyMatch(name -> name.in(image) != null && !isBy(link, AccessItem.of(name)));
   }

@@ -9,7 +9,6 @@ import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.Original;
-import dev.ritsem.wire.protocol.WireIds;
 import java.util.List;
 
 /**
@@ -46,7 +45,7 @@ public sealed interface LinkRequest<R> extends ControllerRequest<R> {
       int replicationFactor,
       MirrorTopics.Shape shape) {
     public TopicId id() {
-      return WireIds.topicId(originals.getFirst().topicId());
+      return originals.getFirst().topicId();
     }
   }
 

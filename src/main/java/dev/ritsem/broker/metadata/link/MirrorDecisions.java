@@ -17,7 +17,6 @@ import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.Original;
-import dev.ritsem.wire.protocol.WireIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +72,7 @@ record MirrorDecisions(
   }
 
   private Original here(TopicId topic) {
-    return new Original(image.clusterId(), WireIds.uuid(topic));
+    return new Original(image.clusterId(), topic);
   }
 
   private List<MetadataEvent> create(long nowMs) {

@@ -20,6 +20,7 @@ import dev.ritsem.client.internal.persistence.SliceOffset.Span;
 import dev.ritsem.wire.calls.KeySequences;
 import dev.ritsem.wire.calls.LinkConfigs;
 import dev.ritsem.wire.calls.Original;
+import dev.ritsem.wire.protocol.WireIds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,8 @@ record SliceQuery(
             stored.stream()
                 .map(offset ->
                     originals.stream()
-                            .anyMatch(one -> one.topicId().hashCode() == offset.topicHash())
+                            .anyMatch(
+                                one -> WireIds.uuid(one.topicId()).hashCode() == offset.topicHash())
                         ? new SliceOffset(layout.topicHash(), offset.spans())
                         : offset)
                 .toList());

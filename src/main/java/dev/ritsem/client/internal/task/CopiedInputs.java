@@ -9,6 +9,7 @@ import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.transport.ConnectionPurpose;
 import dev.ritsem.wire.calls.LinkConfigs;
 import dev.ritsem.wire.calls.Original;
+import dev.ritsem.wire.protocol.WireIds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +114,8 @@ final class CopiedInputs implements ClientCore {
   private void rename(String topic, Uuid present, List<Original> originals) {
     for (TopicIdPartition input : List.copyOf(offsets.keySet())) {
       if (input.topic().equals(topic)
-          && originals.stream().anyMatch(one -> one.topicId().equals(input.topicId()))) {
+          && originals.stream()
+              .anyMatch(one -> WireIds.uuid(one.topicId()).equals(input.topicId()))) {
         offsets.put(new TopicIdPartition(present, input.topicPartition()), offsets.remove(input));
       }
     }

@@ -205,9 +205,7 @@ class LinkControlTest {
     return ask(
         new FollowSource(
             "east",
-            List.of(
-                new SourceTopic(
-                    "t", List.of(new Original("east", WireIds.uuid(id))), false, 3, shape))));
+            List.of(new SourceTopic("t", List.of(new Original("east", id)), false, 3, shape))));
   }
 
   private void delete() {

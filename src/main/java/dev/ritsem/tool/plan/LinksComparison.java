@@ -11,11 +11,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the links of files with those of a cluster. It never promotes or deletes one. */
-final class LinkComparison {
+final class LinksComparison {
   private final Planner planner;
   private final @Nullable Map<String, LinkDescription> present;
 
-  LinkComparison(Planner planner, PresentCluster present) {
+  LinksComparison(Planner planner, PresentCluster present) {
     this.planner = planner;
     this.present = present.links();
   }

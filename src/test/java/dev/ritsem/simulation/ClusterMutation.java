@@ -203,6 +203,11 @@ class ClusterMutation {
     return true;
   }
 
+  /** The same for a power loss. */
+  boolean survivesPowerLoss(BrokerId victim) {
+    return true;
+  }
+
   /** Whether deleted topics may return, so that the checks of their partitions go on. */
   boolean undeletes() {
     return false;

@@ -53,6 +53,9 @@ final class FaultBudget {
   /** Whether a machine may lose power now; if so, its disk counts as harmed. */
   boolean takePowerLoss(BrokerId victim) {
     observer.checkDisks();
+    if (Exclusion.NEWEST_RECORDS.applies() && !cluster.mutation().survivesPowerLoss(victim)) {
+      return false;
+    }
     // With that setting, the brokers promise that this takes no committed record from an intact
     // log.
     List<ObservedPartition> exposed =

@@ -253,6 +253,11 @@ final class Links extends ClusterMutation {
   }
 
   @Override
+  boolean survivesPowerLoss(BrokerId victim) {
+    return presentMirrors().stream().allMatch(mirror -> mirror.survivesPowerLoss(victim));
+  }
+
+  @Override
   boolean takesDamage(DamageTrial damage) {
     List<ObservedMirror> hit =
         presentMirrors().stream().filter(mirror -> mirror.isHitBy(damage)).toList();

@@ -168,6 +168,17 @@ final class ObservedMirror {
             .anyMatch(copies -> held.stream().allMatch(copies::get));
   }
 
+  /** Whether other replicas have the records that a broker has not flushed. */
+  boolean survivesPowerLoss(BrokerId victim) {
+    SimulatedDisk disk = cluster.machine(victim).disk();
+    BitSet lost = offsetsIn(batchesOn(disk)).get(0, (int) committedEnd());
+    lost.andNot(offsetsIn(batchesOn(disk.durableCopy())));
+    registration().replicas().stream()
+        .filter(broker -> !broker.equals(victim) && !broker.equals(damaged))
+        .forEach(broker -> lost.andNot(offsetsIn(batchesOn(cluster.machine(broker).disk()))));
+    return lost.isEmpty();
+  }
+
   void take(DamageTrial damage) {
     damaged = damage.victim().id();
   }
@@ -193,8 +204,9 @@ final class ObservedMirror {
       cluster.observer().expire(source);
     }
     for (BrokerId broker : cluster.brokers()) {
-      for (Path file :
-          broker.equals(damaged) ? List.<Path>of() : segments(cluster.machine(broker).disk())) {
+      // A power loss can tear a header, which the recovery then cuts off.
+      boolean isTrusted = !broker.equals(damaged) && logOn(broker).isPresent();
+      for (Path file : isTrusted ? segments(cluster.machine(broker).disk()) : List.<Path>of()) {
         byte[] bytes = SegmentScanner.content(cluster.machine(broker).disk(), file);
         if (!Objects.equals(
             checkedFiles.put(broker + ":" + file, Arrays.hashCode(bytes)),
@@ -260,7 +272,11 @@ final class ObservedMirror {
     boolean fillsGap =
         (isAbort(batch) || batch.records().isEmpty())
             && batch.baseOffset() < source.deletableBefore();
-    return (isOwn(batch) && isAbort(batch))
+    // A leader goes on committing until it hears of the deletion, but is no longer observed.
+    boolean isUnobserved =
+        !cluster.observer().exists(source.partition()) && batch.baseOffset() >= source.endOffset();
+    return isUnobserved
+        || (isOwn(batch) && isAbort(batch))
         || fillsGap
         || source.contains(batch)
         || lostAtSource.contains(batch);

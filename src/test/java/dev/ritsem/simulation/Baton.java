@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.broker.tier.BlockingWaits;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

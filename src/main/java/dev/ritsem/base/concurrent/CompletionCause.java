@@ -1,5 +1,6 @@
 package dev.ritsem.base.concurrent;
 
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -21,5 +22,11 @@ public final class CompletionCause {
       cause = cause.getCause();
     }
     return cause;
+  }
+
+  /** Why a stage has failed, for people. */
+  public static String messageOf(Throwable failure) {
+    Throwable cause = of(failure);
+    return Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
   }
 }

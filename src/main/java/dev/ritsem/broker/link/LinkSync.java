@@ -4,8 +4,11 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.Callbacks;
-import dev.ritsem.broker.link.PartitionOffsets.Kind;
-import dev.ritsem.broker.link.PartitionOffsets.Wanted;
+import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.broker.copy.PartitionOffsets;
+import dev.ritsem.broker.copy.PartitionOffsets.Kind;
+import dev.ritsem.broker.copy.PartitionOffsets.Wanted;
+import dev.ritsem.broker.copy.SourceConfigs;
 import dev.ritsem.broker.link.SourceTopics.Followed;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
@@ -14,6 +17,7 @@ import dev.ritsem.broker.metadata.link.LinkEvent.MirrorCaughtUp;
 import dev.ritsem.broker.metadata.link.LinkRequest.NoteCaughtUp;
 import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
+import dev.ritsem.broker.metadata.link.Mirror;
 import dev.ritsem.wire.calls.LinkComparison;
 import dev.ritsem.wire.calls.LinkComparison.Fence;
 import dev.ritsem.wire.calls.LinkDefinition;
@@ -151,7 +155,7 @@ final class LinkSync {
     String next =
         failed == null
             ? ""
-            : "Cannot copy topics and group offsets: " + SourceCluster.reason(failed);
+            : "Cannot copy topics and group offsets: " + CompletionCause.messageOf(failed);
     if (!isClosed && failure.isEmpty() != next.isEmpty()) {
       logger.warn(
           "Link {}: {}",
@@ -371,7 +375,7 @@ final class LinkSync {
                                 read.shareGroups(),
                                 ends,
                                 mirrors),
-                            read.unstable().size())),
+                            read.unstable())),
             thread);
   }
 

@@ -5,9 +5,11 @@ import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.Callbacks;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.OperationLimit;
+import dev.ritsem.broker.copy.PartitionOffsets;
+import dev.ritsem.broker.copy.PartitionOffsets.Wanted;
 import dev.ritsem.broker.link.MirrorPartitionCore.Position;
-import dev.ritsem.broker.link.PartitionOffsets.Wanted;
 import dev.ritsem.broker.metadata.link.LinkRequest.StopMirror;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
 import dev.ritsem.broker.metadata.link.MirrorStop;
@@ -254,7 +256,7 @@ final class MirrorFetcher {
   }
 
   private void failed(List<MirrorPartitionCore> cores, Throwable failure) {
-    String why = "cannot read the source: " + SourceCluster.reason(failure);
+    String why = "cannot read the source: " + CompletionCause.messageOf(failure);
     cores.forEach(core -> core.failed(why, node.clock().nowMs()));
   }
 
@@ -419,7 +421,7 @@ final class MirrorFetcher {
             (endOffset, failure) -> {
               if (failure != null) {
                 core.failed(
-                    "cannot append: " + SourceCluster.reason(failure), node.clock().nowMs());
+                    "cannot append: " + CompletionCause.messageOf(failure), node.clock().nowMs());
               } else if (core.appended(append, endOffset) > 0) {
                 log.warn(
                     "%s: the source of link %s has deleted offsets %s to %s before they were copied"
@@ -458,7 +460,7 @@ final class MirrorFetcher {
           if (failure != null) {
             log.warn(
                 "Cannot stop partitions of mirror %s; retrying: %s"
-                    .formatted(first.topic(), SourceCluster.reason(failure)));
+                    .formatted(first.topic(), CompletionCause.messageOf(failure)));
           } else if (Objects.requireNonNull(changes) > 0) {
             stops.forEach(stop ->
                 logger.error(

@@ -3,6 +3,7 @@ package dev.ritsem.broker.link;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.base.time.Backoff;
+import dev.ritsem.broker.copy.SourceBatches;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.link.Mirror;

@@ -10,6 +10,7 @@ import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.concurrent.FairExecutor;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.Timers;
+import dev.ritsem.broker.copy.ScramUsers;
 import dev.ritsem.broker.metadata.controller.Controller;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.image.ImagePublisher;
@@ -170,7 +171,7 @@ public final class RunningLinks {
 
   /** What this cluster reveals to the links of others. */
   public CredentialsReport exportCredentials() {
-    return SourceUsers.export(node.images().current());
+    return ScramUsers.export(node.images().current());
   }
 
   /** What this broker reports to the links of other clusters. */
@@ -210,7 +211,7 @@ public final class RunningLinks {
     return result.exceptionally(failure -> {
       throw CompletionCause.of(failure) instanceof WireException known && known.error() == own
           ? known
-          : new WireException(ErrorCode.NETWORK_EXCEPTION, SourceCluster.reason(failure));
+          : new WireException(ErrorCode.NETWORK_EXCEPTION, CompletionCause.messageOf(failure));
     });
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.broker.link;
 
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.copy.InTurn;
 import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
 import dev.ritsem.broker.metadata.quota.QuotaEntities;

@@ -1,17 +1,10 @@
 package dev.ritsem.broker.link;
 
-import dev.ritsem.base.BrokerId;
-import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.wire.calls.LinkDefinition;
-import dev.ritsem.wire.calls.RitsemCall;
-import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.ClusterClient;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,20 +40,6 @@ final class SourceCluster {
     }
   }
 
-  /**
-   * Makes a call of Ritsem's own API. Apache Kafka fails it with an UnsupportedVersionException.
-   */
-  static <R> CompletionStage<R> call(
-      ClusterClient cluster, BrokerId broker, RitsemCall<RitsemCalls.Empty, R> call) {
-    return cluster
-        .at(
-            broker,
-            ApiKeys.ENVELOPE,
-            call.request(new RitsemCalls.Empty()),
-            EnvelopeResponseData.class)
-        .thenApply(call::result);
-  }
-
   /** The next request reads the profile again, which may have new credentials. */
   void reconnect() {
     if (open != null) {
@@ -72,11 +51,5 @@ final class SourceCluster {
   void close() {
     reconnect();
     isClosed = true;
-  }
-
-  /** Why a request has failed, for operators. */
-  static String reason(Throwable failure) {
-    Throwable cause = CompletionCause.of(failure);
-    return Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
   }
 }

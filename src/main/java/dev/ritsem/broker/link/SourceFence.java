@@ -2,7 +2,9 @@ package dev.ritsem.broker.link;
 
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.concurrent.CompletionCause;
-import dev.ritsem.broker.link.PartitionOffsets.Wanted;
+import dev.ritsem.broker.copy.InTurn;
+import dev.ritsem.broker.copy.PartitionOffsets.Wanted;
+import dev.ritsem.broker.copy.SourceConfigs;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
@@ -144,8 +146,8 @@ final class SourceFence {
         !topics.isEmpty() && topics.values().stream().allMatch(one -> one.fencedBy().equals(owner));
     return source
         .ask(cluster ->
-            cluster.atAll(
-                broker -> SourceCluster.call(cluster, broker, RitsemCalls.DESCRIBE_FENCES)))
+            cluster.atAll(broker ->
+                cluster.call(broker, RitsemCalls.DESCRIBE_FENCES, new RitsemCalls.Empty())))
         .thenApply(reports ->
             isSet && confirm(reports, topics.keySet(), partitions) ? Fence.CLOSED : Fence.OPEN)
         .exceptionallyCompose(failure ->

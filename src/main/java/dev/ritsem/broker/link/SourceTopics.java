@@ -2,7 +2,11 @@ package dev.ritsem.broker.link;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.SystemTopics;
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.ClientPattern;
+import dev.ritsem.broker.copy.CopiedOffsets;
+import dev.ritsem.broker.copy.InTurn;
+import dev.ritsem.broker.copy.SourceConfigs;
 import dev.ritsem.broker.log.config.TopicSetting;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.controller.RequestLimits;
@@ -102,7 +106,7 @@ final class SourceTopics {
                       metadata.topics().stream().filter(this::isSelected).toList(),
                       new ArrayList<>(),
                       notices(metadata),
-                      lacksCoordinator(metadata));
+                      CopiedOffsets.Reading.lacksCoordinator(metadata));
               configs
                   .keySet()
                   .retainAll(
@@ -143,13 +147,6 @@ final class SourceTopics {
             "The source's schemas are not copied, because the pattern for topics does not match %s."
                 .formatted(SystemTopics.SCHEMAS))
         : List.of();
-  }
-
-  private static boolean lacksCoordinator(MetadataResponseData metadata) {
-    return metadata.topics().stream()
-        .filter(topic -> SystemTopics.CONSUMER_OFFSETS.equals(topic.name()))
-        .flatMap(topic -> topic.partitions().stream())
-        .anyMatch(partition -> metadata.brokers().find(partition.leaderId()) == null);
   }
 
   private boolean isSelected(MetadataResponseTopic topic) {
@@ -307,7 +304,7 @@ final class SourceTopics {
                 refused.forEach(topic -> problems.add(notFollowed(topic.name(), topic.reason())));
               } else {
                 topics.forEach(topic ->
-                    problems.add(notFollowed(topic.name(), SourceCluster.reason(failure))));
+                    problems.add(notFollowed(topic.name(), CompletionCause.messageOf(failure))));
               }
               return null;
             },

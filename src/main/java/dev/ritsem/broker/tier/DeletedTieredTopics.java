@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier;
 import dev.ritsem.base.SystemTopics;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.log.read.LogView;

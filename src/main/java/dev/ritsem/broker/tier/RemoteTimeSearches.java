@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.concurrent.HeapExhaustion;
 import dev.ritsem.base.concurrent.PrefixExecutor;
 import dev.ritsem.broker.log.read.LogRead;

@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.OffsetAndEpoch;
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.ClosedSegment;

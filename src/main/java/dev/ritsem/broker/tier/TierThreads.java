@@ -1,5 +1,6 @@
 package dev.ritsem.broker.tier;
 
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.concurrent.PrefixExecutor;
 import dev.ritsem.base.config.Settings;

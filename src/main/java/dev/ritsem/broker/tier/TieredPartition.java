@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.broker.log.ClosedSegment;
 import dev.ritsem.broker.log.IndexCrcs;

@@ -2,6 +2,7 @@ package dev.ritsem.wire.routing;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
+import dev.ritsem.wire.calls.RitsemCall;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -83,6 +85,14 @@ public final class ClusterClient {
   public <T extends ApiMessage> CompletionStage<T> atAny(
       ApiKeys api, ApiMessage request, Class<T> response) {
     return at(any, api, request, response);
+  }
+
+  /**
+   * Makes a call of Ritsem's own API. Apache Kafka fails it with an UnsupportedVersionException.
+   */
+  public <Q, R> CompletionStage<R> call(BrokerId broker, RitsemCall<Q, R> call, Q request) {
+    return at(broker, ApiKeys.ENVELOPE, call.request(request), EnvelopeResponseData.class)
+        .thenApply(call::result);
   }
 
   /** Sends a request to the controller. */

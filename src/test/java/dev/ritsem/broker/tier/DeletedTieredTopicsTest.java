@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.limit.OperationLimit;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.Log;

@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.broker.log.Log;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.log.read.RemoteLog;

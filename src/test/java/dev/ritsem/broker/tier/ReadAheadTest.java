@@ -3,6 +3,7 @@ package dev.ritsem.broker.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.OffsetRange;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.config.LogConfig;

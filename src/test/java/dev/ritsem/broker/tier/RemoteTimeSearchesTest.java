@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.disk.NioDisk;
 import dev.ritsem.broker.log.manifest.OpenState;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.WireException;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.broker.log.read.TimestampAndOffset;
 import dev.ritsem.broker.tier.config.TierSettings;

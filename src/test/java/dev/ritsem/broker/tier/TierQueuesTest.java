@@ -7,6 +7,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.concurrent.PrefixExecutor;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.Log;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.config.Settings;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.log.ClosedSegment;

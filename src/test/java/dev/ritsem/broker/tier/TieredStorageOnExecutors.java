@@ -1,5 +1,6 @@
 package dev.ritsem.broker.tier;
 
+import dev.ritsem.base.concurrent.BlockingWaits;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 

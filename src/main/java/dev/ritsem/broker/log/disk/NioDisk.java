@@ -1,12 +1,14 @@
 package dev.ritsem.broker.log.disk;
 
 import dev.ritsem.base.file.PrivateFiles;
+import dev.ritsem.client.KeyedTopic.Entry;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -126,6 +128,18 @@ public enum NioDisk implements Disk {
   @Override
   public void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** Of all ways to name a file, only a hard link fails in one step if the name is taken. */
+  @Override
+  public boolean renameIfAbsent(Path from, Path to) throws IOException {
+    try {
+      Files.createLink(to, from);
+    } catch (FileAlreadyExistsException taken) {
+      return false;
+    }
+    Files.delete(from);
+    return true;
   }
 
   @Override

@@ -19,7 +19,7 @@ import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Parts of files and arrays, one after the other, that can be read more than once. */
-final class ByteSource {
+public final class ByteSource {
   static final ByteSource EMPTY = new ByteSource(List.of());
 
   private final List<Piece> pieces;
@@ -36,15 +36,20 @@ final class ByteSource {
 
   private record Piece(Opener opener, long position, long length) {}
 
-  static ByteSource of(byte[] bytes) {
-    byte[] copy = bytes.clone();
+  public static ByteSource of(byte[] bytes) {
+    return wrap(ByteBuffer.wrap(bytes.clone()));
+  }
+
+  /** The remaining bytes of a heap buffer, which must not change any more. */
+  public static ByteSource wrap(ByteBuffer bytes) {
+    byte[] array = bytes.array();
     return new ByteSource(
         List.of(
             new Piece(
                 position ->
-                    new ByteArrayInputStream(copy, (int) position, copy.length - (int) position),
-                0,
-                copy.length)));
+                    new ByteArrayInputStream(array, (int) position, array.length - (int) position),
+                (long) bytes.arrayOffset() + bytes.position(),
+                bytes.remaining())));
   }
 
   /** The file with the length that it has now. */
@@ -61,11 +66,11 @@ final class ByteSource {
             new Piece(position -> new FileStream(disk.openForReading(file), position), 0, length)));
   }
 
-  static ByteSource join(List<ByteSource> sources) {
+  public static ByteSource join(List<ByteSource> sources) {
     return new ByteSource(sources.stream().flatMap(source -> source.pieces.stream()).toList());
   }
 
-  long length() {
+  public long length() {
     return length;
   }
 

@@ -47,16 +47,33 @@ final class DirectoryStore implements ObjectStore {
 
   @Override
   public void put(String name, ByteSource content) throws RemoteStorageException {
+    var _ = store(name, content, /* replaces= */ true);
+  }
+
+  @Override
+  public boolean create(String name, ByteSource content) throws RemoteStorageException {
+    return store(name, content, /* replaces= */ false);
+  }
+
+  private boolean store(String name, ByteSource content, boolean replaces)
+      throws RemoteStorageException {
     Path file = file(name);
     Path temporary = file.resolveSibling(file.getFileName() + "." + ids.nextUuid() + TEMPORARY);
     try {
-      try (DiskFile out = create(temporary)) {
+      try (DiskFile out = open(temporary)) {
         write(content, out);
       }
-      disk.rename(temporary, file);
+      boolean isStored = true;
+      if (replaces) {
+        disk.rename(temporary, file);
+      } else if (!disk.renameIfAbsent(temporary, file)) {
+        isStored = false;
+        disk.delete(temporary);
+      }
       for (Path parent : parents(file)) {
         disk.forceDirectory(parent);
       }
+      return isStored;
     } catch (IOException e) {
       RemoteStorageException fault = fault("store", name, e);
       try {
@@ -68,7 +85,7 @@ final class DirectoryStore implements ObjectStore {
     }
   }
 
-  private DiskFile create(Path file) throws IOException {
+  private DiskFile open(Path file) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
         disk.createDirectories(Objects.requireNonNull(file.getParent()));
@@ -126,6 +143,21 @@ final class DirectoryStore implements ObjectStore {
     return all.slice(position, length);
   }
 
+  /** Includes what interrupted copies have left. */
+  @Override
+  public List<Listed> list(String folder) throws RemoteStorageException {
+    requireMounted();
+    try {
+      return disk.list(root.resolve(folder)).stream()
+          .map(one -> new Listed(one.name() + (one.directory() ? "/" : ""), one.sizeInBytes()))
+          .toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw fault("list", folder, e);
+    }
+  }
+
   /** Also deletes what interrupted copies of the object have left. */
   @Override
   public void delete(String name, boolean interrupted) throws RemoteStorageException {
@@ -156,19 +188,19 @@ final class DirectoryStore implements ObjectStore {
         .toList();
   }
 
-  private boolean isMounted() throws RemoteStorageException {
+  private void requireMounted() throws RemoteStorageException {
     try {
-      return disk.exists(root);
+      if (!disk.exists(root)) {
+        throw new RetriableRemoteStorageException(
+            "the directory does not exist: mount or create " + root);
+      }
     } catch (IOException e) {
       throw fault("find", "", e);
     }
   }
 
   private Path file(String name) throws RemoteStorageException {
-    if (!isMounted()) {
-      throw new RetriableRemoteStorageException(
-          "the ritsem.tier directory does not exist: mount or create " + root);
-    }
+    requireMounted();
     Path file = root.resolve(name).normalize();
     if (!file.startsWith(root) || file.equals(root)) {
       throw new IllegalArgumentException(name + " is outside of " + root);

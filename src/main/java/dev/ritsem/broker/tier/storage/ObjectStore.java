@@ -2,6 +2,7 @@ package dev.ritsem.broker.tier.storage;
 
 import java.io.Closeable;
 import java.io.InputStream;
+import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
@@ -11,9 +12,26 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  * <p>A {@link org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException} means
  * that the same call may succeed later.
  */
-interface ObjectStore extends Closeable {
+public interface ObjectStore extends Closeable {
   /** Stores an object whole or not at all, and replaces an earlier one. */
   void put(String name, ByteSource content) throws RemoteStorageException;
+
+  /** Like {@link #put}, for a small object; returns false if that name is taken. */
+  boolean create(String name, ByteSource content) throws RemoteStorageException;
+
+  /**
+   * The objects and folders directly in a folder, in no particular order.
+   *
+   * @param folder ends in a slash, or is empty
+   */
+  List<Listed> list(String folder) throws RemoteStorageException;
+
+  /**
+   * An object or a folder.
+   *
+   * @param name within the listed folder; that of a folder ends in a slash
+   */
+  record Listed(String name, long sizeInBytes) {}
 
   /**
    * The bytes from a position on. The stream fails if the object ends before them.

@@ -31,12 +31,21 @@ record S3Bucket(String name, String region, URI uri, String prefix) {
    * @throws SettingsException if the address names none
    */
   static S3Bucket of(Settings settings, Map<String, String> environment) {
-    String tier = settings.get(TierSettings.TIER);
-    Matcher address = ADDRESS.matcher(tier);
+    return at(TierSettings.TIER.name(), settings.get(TierSettings.TIER), settings, environment);
+  }
+
+  /**
+   * The bucket of an address.
+   *
+   * @param origin where the user has given it
+   */
+  static S3Bucket at(
+      String origin, String location, Settings settings, Map<String, String> environment) {
+    Matcher address = ADDRESS.matcher(location);
     if (!address.matches()) {
       throw new SettingsException(
           "%s is '%s', but must have the form s3://BUCKET/PREFIX; bucket names consist of 3 to 63 lowercase letters, digits, dots and hyphens"
-              .formatted(TierSettings.TIER, tier));
+              .formatted(origin, location));
     }
     String bucket = address.group(1);
     String region =

@@ -17,6 +17,7 @@ import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageExceptio
 record S3Error(int status, String code, String message) {
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
+  private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERROR = 500;
@@ -31,6 +32,15 @@ record S3Error(int status, String code, String message) {
           "IllegalLocationConstraintException",
           "PermanentRedirect",
           "TemporaryRedirect");
+
+  /** A conditional write has found an object. */
+  static final class NameIsTaken extends RemoteStorageException {
+    private static final long serialVersionUID = 1L;
+
+    NameIsTaken(String message) {
+      super(message);
+    }
+  }
 
   static S3Error of(int status, byte[] body) {
     return new S3Error(
@@ -56,6 +66,7 @@ record S3Error(int status, String code, String message) {
         || status == TOO_MANY_REQUESTS
         || code.equals(TOO_SLOW)
         || code.equals("InternalError")
+        || code.equals("ConditionalRequestConflict")
         || code.equals("SlowDown");
   }
 
@@ -65,6 +76,9 @@ record S3Error(int status, String code, String message) {
             .formatted(request, status, code, message, advice(bucket).map("; "::concat).orElse(""));
     if (isPassing()) {
       return new RetriableRemoteStorageException(text);
+    }
+    if (status == PRECONDITION_FAILED) {
+      return new NameIsTaken(text);
     }
     // A response to HEAD or from a proxy has no code.
     return (status == NOT_FOUND && !code.equals("NoSuchBucket")) || status == RANGE_NOT_SATISFIABLE
@@ -76,7 +90,7 @@ record S3Error(int status, String code, String message) {
     String advice = null;
     if (code.equals("NoSuchBucket")) {
       advice =
-          "create the bucket %s, or check ritsem.tier, %s and %s"
+          "create the bucket %s, or check its name, %s and %s"
               .formatted(bucket.name(), S3Settings.ENDPOINT, S3Settings.REGION);
     } else if (OTHER_REGION.contains(code)) {
       advice = "the bucket is not in %s: set %s".formatted(bucket.region(), S3Settings.REGION);

@@ -20,6 +20,11 @@ record S3Request(
     return new S3Request(method, uri, Map.of(), body, ANY);
   }
 
+  /** A conditional write, which fails if the object exists. */
+  static S3Request ifAbsent(URI uri, ByteSource body) {
+    return new S3Request("PUT", uri, Map.of("if-none-match", "*"), body, ANY);
+  }
+
   /** A range of an object, as the Range header has it. */
   static S3Request range(URI uri, String range, int length) {
     return new S3Request("GET", uri, Map.of("range", "bytes=" + range), ByteSource.EMPTY, length);

@@ -4,6 +4,10 @@ import dev.ritsem.base.time.Clock;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
@@ -60,6 +64,42 @@ final class S3Store implements ObjectStore {
       abort(name, upload);
       throw e;
     }
+  }
+
+  @Override
+  public boolean create(String name, ByteSource content) throws RemoteStorageException {
+    try {
+      client.send(S3Request.ifAbsent(bucket.object(name), content), deadline(LIMIT));
+      return true;
+    } catch (S3Error.NameIsTaken e) {
+      return false;
+    }
+  }
+
+  @Override
+  public List<Listed> list(String folder) throws RemoteStorageException {
+    String prefix = bucket.key(folder);
+    String query = "delimiter=%2F&list-type=2&prefix=" + S3Bucket.encode(prefix);
+    List<Listed> all = new ArrayList<>();
+    Optional<String> next = Optional.of(query);
+    while (next.isPresent()) {
+      byte[] page =
+          client
+              .send(S3Request.of("GET", bucket.all(next.get()), ByteSource.EMPTY), deadline(LIMIT))
+              .body();
+      Iterator<String> sizes = S3Error.elements(page, "Size").iterator();
+      S3Error.elements(page, "Key")
+          .forEach(key ->
+              all.add(new Listed(key.substring(prefix.length()), Long.parseLong(sizes.next()))));
+      S3Error.elements(page, "Prefix")
+          .filter(inner -> inner.length() > prefix.length())
+          .forEach(inner -> all.add(new Listed(inner.substring(prefix.length()), 0)));
+      next =
+          S3Error.element(page, "NextContinuationToken")
+              .filter(token -> !token.isEmpty())
+              .map(token -> "continuation-token=%s&%s".formatted(S3Bucket.encode(token), query));
+    }
+    return all;
   }
 
   private static String required(S3Client.S3Response response, String element)

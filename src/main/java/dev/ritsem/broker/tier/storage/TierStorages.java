@@ -70,6 +70,21 @@ public final class TierStorages {
         : new DirectoryStore(NioDisk.INSTANCE, directory(tier), sources.ids());
   }
 
+  /**
+   * The objects in a bucket or a directory, for other uses than tiered storage.
+   *
+   * @param location {@code s3://BUCKET/PREFIX}, or a path
+   * @param settings those of {@link S3Settings}
+   * @throws SettingsException if the address is malformed
+   */
+  public static ObjectStore at(String location, Settings settings, ClockAndRandomness sources) {
+    if (!location.startsWith(TierSettings.S3_SCHEME)) {
+      return new DirectoryStore(NioDisk.INSTANCE, Path.of(location), sources.ids());
+    }
+    S3Bucket bucket = S3Bucket.at("the location", location, settings, System.getenv());
+    return s3(bucket, credentials(bucket, settings, System.getenv(), sources), sources);
+  }
+
   /** What a user should know who starts a node while the directory for segments is not there. */
   public static Optional<String> missingDirectory(Settings settings) {
     String tier = settings.get(TierSettings.TIER);
@@ -103,9 +118,7 @@ public final class TierStorages {
   private static ObjectStore bucket(
       Settings settings, Map<String, String> environment, ClockAndRandomness sources) {
     S3Bucket bucket = S3Bucket.of(settings, environment);
-    S3Credentials credentials =
-        new S3Credentials(
-            settings, environment, new AwsRole(environment, bucket.region(), sources.clock()));
+    S3Credentials credentials = credentials(bucket, settings, environment, sources);
     try {
       logger.info("Storing segments at {} with access key {}", bucket.uri(), credentials.keys());
     } catch (IOException e) {
@@ -118,6 +131,20 @@ public final class TierStorages {
       throw new SettingsException(
           "interrupted while waiting for credentials for " + bucket.uri(), e);
     }
+    return s3(bucket, credentials, sources);
+  }
+
+  private static S3Credentials credentials(
+      S3Bucket bucket,
+      Settings settings,
+      Map<String, String> environment,
+      ClockAndRandomness sources) {
+    return new S3Credentials(
+        settings, environment, new AwsRole(environment, bucket.region(), sources.clock()));
+  }
+
+  private static ObjectStore s3(
+      S3Bucket bucket, S3Credentials credentials, ClockAndRandomness sources) {
     return new S3Store(
         bucket,
         new S3Client(

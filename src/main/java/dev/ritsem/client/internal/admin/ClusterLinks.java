@@ -1,7 +1,6 @@
 package dev.ritsem.client.internal.admin;
 
 import akka.Done;
-import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.admin.LinkBacklog;
 import dev.ritsem.client.admin.LinkDescription;
@@ -33,8 +32,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotControllerException;
-import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /** The administration of links. */
@@ -78,14 +75,8 @@ public final class ClusterLinks {
   private <Q> CompletionStage<Done> change(
       String what, RitsemCall<Q, RitsemCalls.Empty> call, Q request) {
     return retries
-        .run(what, () -> call(cluster.any(), call, request))
+        .run(what, () -> cluster.call(cluster.any(), call, request))
         .thenApply(done -> Done.getInstance());
-  }
-
-  private <Q, R> CompletionStage<R> call(BrokerId broker, RitsemCall<Q, R> call, Q request) {
-    return cluster
-        .at(broker, ApiKeys.ENVELOPE, call.request(request), EnvelopeResponseData.class)
-        .thenApply(call::result);
   }
 
   /** Not retried: an unreachable source is a result that the caller must see. */
@@ -126,7 +117,9 @@ public final class ClusterLinks {
     RitsemCalls.MirrorPosition at =
         new RitsemCalls.MirrorPosition(partition.topic(), partition.partition(), offset);
     return retries
-        .run("Verifying " + partition, () -> call(cluster.any(), RitsemCalls.VERIFY_MIRROR, at))
+        .run(
+            "Verifying " + partition,
+            () -> cluster.call(cluster.any(), RitsemCalls.VERIFY_MIRROR, at))
         .thenApply(one ->
             new MirrorVerification(
                 one.nextOffset(),
@@ -150,7 +143,7 @@ public final class ClusterLinks {
 
   private <Q, R> CompletionStage<Responses<Integer, R>> atEach(RitsemCall<Q, R> call, Q request) {
     return cluster
-        .atEach(broker -> call(broker, call, request))
+        .atEach(broker -> cluster.call(broker, call, request))
         .thenCompose(responses ->
             Responses.merged(
                 responses.entrySet().stream()

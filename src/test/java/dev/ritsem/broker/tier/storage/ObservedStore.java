@@ -4,6 +4,7 @@ import dev.ritsem.base.IdSource;
 import dev.ritsem.broker.log.disk.Disk;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
@@ -37,6 +38,11 @@ public final class ObservedStore implements ObjectStore {
         logs, new ObservedStore(new DirectoryStore(objects, root, ids), listener));
   }
 
+  /** The objects in a directory of a disk. */
+  public static ObjectStore of(Disk objects, Path root, IdSource ids, Listener listener) {
+    return new ObservedStore(new DirectoryStore(objects, root, ids), listener);
+  }
+
   public static String nameOf(RemoteLogSegmentMetadata segment) {
     return SegmentStorage.name(segment);
   }
@@ -45,6 +51,20 @@ public final class ObservedStore implements ObjectStore {
   public void put(String name, ByteSource content) throws RemoteStorageException {
     store.put(name, content);
     listener.stored(name);
+  }
+
+  @Override
+  public boolean create(String name, ByteSource content) throws RemoteStorageException {
+    boolean isCreated = store.create(name, content);
+    if (isCreated) {
+      listener.stored(name);
+    }
+    return isCreated;
+  }
+
+  @Override
+  public List<Listed> list(String folder) throws RemoteStorageException {
+    return store.list(folder);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package dev.ritsem.broker.link;
+package dev.ritsem.broker.copy;
 
 import dev.ritsem.base.ErrorCode;
 import dev.ritsem.base.TopicPartition;

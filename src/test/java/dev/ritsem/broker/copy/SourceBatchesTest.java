@@ -1,4 +1,4 @@
-package dev.ritsem.broker.link;
+package dev.ritsem.broker.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.ritsem.broker.link;
+package dev.ritsem.broker.copy;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.ErrorCode;
@@ -27,23 +27,23 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * Asks leaders where partitions begin and end. The stages do not fail: their results have the
  * reasons.
  */
-final class PartitionOffsets {
+public final class PartitionOffsets {
   private static final int TIMEOUT_MS = 10_000;
 
   private PartitionOffsets() {}
 
   /** A partition, with the leader that must respond. */
-  record Wanted(TopicPartition partition, BrokerId leader, int leaderEpoch) {}
+  public record Wanted(TopicPartition partition, BrokerId leader, int leaderEpoch) {}
 
   /** What is asked for. */
-  enum Kind {
+  public enum Kind {
     LOG_START,
     LAST_STABLE_OFFSET,
     HIGH_WATERMARK,
     LOG_END
   }
 
-  static CompletionStage<Responses<TopicPartition, Long>> list(
+  public static CompletionStage<Responses<TopicPartition, Long>> list(
       BrokerClient brokers, Collection<Wanted> wanted, Kind kind) {
     Map<BrokerId, List<Wanted>> byLeader =
         wanted.stream()

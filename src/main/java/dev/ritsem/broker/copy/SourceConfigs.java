@@ -1,4 +1,4 @@
-package dev.ritsem.broker.link;
+package dev.ritsem.broker.copy;
 
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.wire.calls.LinkConfigs;
@@ -11,13 +11,11 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
- * What DescribeConfigs says about a topic of a link's source.
+ * What DescribeConfigs says about a topic that is copied.
  *
- * @param copied the configs that its mirror gets
- * @param fencedBy empty if it is not fenced
+ * @param own its own configs, and the defaults that decide which records exist
  */
-record SourceConfigs(
-    Map<String, String> copied, List<Original> copiedFrom, boolean isMirror, String fencedBy) {
+public record SourceConfigs(Map<String, String> own, List<Original> copiedFrom) {
   /**
    * They decide which records exist, so the source's value is copied even if it is its brokers'
    * default.
@@ -33,7 +31,7 @@ record SourceConfigs(
           "retention.ms");
 
   /** Throws an IllegalArgumentException if they are malformed. */
-  static SourceConfigs of(List<DescribeConfigsResourceResult> all) {
+  public static SourceConfigs of(List<DescribeConfigsResourceResult> all) {
     Map<String, String> own = new TreeMap<>();
     for (DescribeConfigsResourceResult config : all) {
       boolean isOwn = config.configSource() == ConfigSource.TOPIC_CONFIG.id();
@@ -41,12 +39,22 @@ record SourceConfigs(
         own.put(config.name(), config.value());
       }
     }
+    return new SourceConfigs(own, Original.parseAll(own.get(LinkConfigs.COPIED_FROM)));
+  }
+
+  /** The configs that a link gives its mirror. */
+  public Map<String, String> copied() {
     Map<String, String> copied = new TreeMap<>(own);
     copied.keySet().removeIf(name -> !MirrorTopics.isCopied(name));
-    return new SourceConfigs(
-        copied,
-        Original.parseAll(own.get(LinkConfigs.COPIED_FROM)),
-        own.containsKey(LinkConfigs.LINK),
-        own.getOrDefault(LinkConfigs.FENCED, ""));
+    return copied;
+  }
+
+  public boolean isMirror() {
+    return own.containsKey(LinkConfigs.LINK);
+  }
+
+  /** Empty if it is not fenced. */
+  public String fencedBy() {
+    return own.getOrDefault(LinkConfigs.FENCED, "");
   }
 }

@@ -1,4 +1,4 @@
-package dev.ritsem.broker.link;
+package dev.ritsem.broker.copy;
 
 import dev.ritsem.broker.metadata.link.MirrorStop.Reason;
 import dev.ritsem.broker.replication.role.MirrorAppend;
@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param isTooNew whether the first one must wait until the mirror has a higher leader epoch
  * @param isCompacted whether records are missing before or among the usable ones
  */
-record SourceBatches(
+public record SourceBatches(
     ByteBuffer usable, @Nullable Reason stop, boolean isTooNew, boolean isCompacted) {
   /**
    * Examines the headers.
    *
    * @param endOffset of the mirror, and {@code leaderEpoch} its epoch
    */
-  static SourceBatches of(ByteBuffer bytes, long endOffset, int leaderEpoch) {
+  public static SourceBatches of(ByteBuffer bytes, long endOffset, int leaderEpoch) {
     int start = bytes.position();
     int at = start;
     long next = endOffset;

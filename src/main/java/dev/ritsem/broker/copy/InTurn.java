@@ -1,4 +1,4 @@
-package dev.ritsem.broker.link;
+package dev.ritsem.broker.copy;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -7,11 +7,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** Asynchronous steps that run one after the other. */
-final class InTurn {
+public final class InTurn {
   private InTurn() {}
 
   /** Begins each step on a thread when the one before has succeeded. */
-  static <T> CompletionStage<Void> each(
+  public static <T> CompletionStage<Void> each(
       List<T> elements, Function<T, CompletionStage<Void>> step, Executor thread) {
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);
     for (T element : elements) {

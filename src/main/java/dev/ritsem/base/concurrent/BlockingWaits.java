@@ -1,6 +1,5 @@
-package dev.ritsem.broker.tier;
+package dev.ritsem.base.concurrent;
 
-import dev.ritsem.base.concurrent.CompletionCause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -9,10 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * How a task of tiered storage blocks until a future completes. A simulation runs other events
- * meanwhile.
- */
+/** How a task blocks until a future completes. A simulation runs other events meanwhile. */
 public interface BlockingWaits {
   /** Blocks the calling thread. */
   BlockingWaits BLOCKING =

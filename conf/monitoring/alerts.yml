@@ -151,6 +151,14 @@ groups:
           summary: "Link {{ $labels.link }} is paused, stuck or behind, so a failover would lose records"
           action: "'ritsem link status {{ $labels.link }}' shows the lag and the cause"
 
+      - alert: RitsemBackupBehind
+        expr: min by (location) (ritsem_server_backup_restorepointageseconds) > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup to {{ $labels.location }} has no recent restore point, so a restore would lose records"
+          action: "'ritsem health' and the log of 'ritsem backup run' show the cause"
+
       - alert: RitsemCertificateExpires
         expr: ritsem_network_socketserver_certificateexpiryseconds - time() < 14 * 86400
         labels: { severity: critical }

@@ -114,6 +114,20 @@ tests:
           - { labels: '{alertname="RitsemNodeDemoted", severity="warning"}', value: 1 }
           - { labels: '{alertname="RitsemShortOfMemory", severity="warning"}', value: 1 }
 
+  - name: one node with old metadata does not make a backup look old
+    interval: 1m
+    input_series:
+      - series: 'ritsem_server_backup_restorepointageseconds{instance="a", location="/old"}'
+        values: '0+60x20'
+      - series: 'ritsem_server_backup_restorepointageseconds{instance="a", location="/new"}'
+        values: '0+60x20'
+      - series: 'ritsem_server_backup_restorepointageseconds{instance="b", location="/new"}'
+        values: '20x20'
+    promql_expr_test:
+      - expr: count by (location) (ALERTS{alertname="RitsemBackupBehind", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{ labels: '{location="/old"}', value: 1 }]
+
   - name: a link whose lag is unknown is not quiet
     interval: 1m
     input_series:

@@ -70,9 +70,9 @@ public record CopiedOffsets(
    * @param thread runs one step at a time
    * @return why, for each group that has not got them
    */
-  public CompletionStage<SortedMap<String, String>> commit(
+  public CompletionStage<SortedMap<String, Throwable>> commit(
       ClusterClient cluster, List<String> groups, Runnable check, Executor thread) {
-    SortedMap<String, String> failures = new TreeMap<>();
+    SortedMap<String, Throwable> failures = new TreeMap<>();
     return InTurn.each(
             ClusterClient.parts(groups, GROUPS_PER_REQUEST_MAX),
             some ->
@@ -84,10 +84,7 @@ public record CopiedOffsets(
                           return commitAt(cluster, found);
                         },
                         thread)
-                    .thenAccept(results ->
-                        results
-                            .failures()
-                            .forEach((group, failure) -> failures.put(group, reason(failure)))),
+                    .thenAccept(results -> failures.putAll(results.failures())),
             thread)
         .thenApply(done -> failures);
   }
@@ -158,7 +155,8 @@ public record CopiedOffsets(
                     .setCommittedMetadata(offset.metadata())));
   }
 
-  private static String reason(Throwable failure) {
+  /** Why a commit has failed, for operators. */
+  public static String reason(Throwable failure) {
     return failure instanceof UnknownMemberIdException || failure instanceof GroupNotEmptyException
         ? "It has members in this cluster."
         : CompletionCause.messageOf(failure);

@@ -138,7 +138,7 @@ final class GroupOffsetCopy {
               return failures.entrySet().stream()
                   .map(one ->
                       "Cannot copy the offsets of group %s: %s"
-                          .formatted(one.getKey(), one.getValue()))
+                          .formatted(one.getKey(), CopiedOffsets.reason(one.getValue())))
                   .toList();
             },
             thread);

@@ -7,6 +7,9 @@ import dev.ritsem.broker.metadata.access.AclsImage;
 import dev.ritsem.broker.metadata.access.ScramControl;
 import dev.ritsem.broker.metadata.access.ScramImage;
 import dev.ritsem.broker.metadata.access.ScramRequest;
+import dev.ritsem.broker.metadata.backup.BackupControl;
+import dev.ritsem.broker.metadata.backup.BackupRequest;
+import dev.ritsem.broker.metadata.backup.BackupsImage;
 import dev.ritsem.broker.metadata.balance.BalanceControl;
 import dev.ritsem.broker.metadata.balance.BalanceImage;
 import dev.ritsem.broker.metadata.balance.BalanceRequest;
@@ -74,7 +77,8 @@ public final class MetadataSubjects {
               BrokersImage.PART,
               TopicsImage.PART,
               DeletedTopicsImage.PART,
-              LinksImage.PART));
+              LinksImage.PART,
+              BackupsImage.PART));
 
   /** The request types that the controller accepts. */
   public static final List<Class<?>> REQUESTS =
@@ -93,7 +97,8 @@ public final class MetadataSubjects {
           BrokerRequest.class,
           TopicRequest.class,
           DeletedTopicRequest.class,
-          LinkRequest.class);
+          LinkRequest.class,
+          BackupRequest.class);
 
   private MetadataSubjects() {}
 
@@ -125,6 +130,7 @@ public final class MetadataSubjects {
             new HistoryControl(sources.clock(), configs.brokers()),
             new AclControl(),
             new LinkControl(topics.mirrors(), sources),
+            new BackupControl(),
             new BrokerControl(liveness, topics),
             topics));
   }

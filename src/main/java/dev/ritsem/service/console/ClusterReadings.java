@@ -97,7 +97,7 @@ final class ClusterReadings {
             CONSOLES_AGE);
     this.connectors = refreshed(monitor::connectors, LAG_AGE);
     this.balancer = refreshed(monitor::balancerStatus, LAG_AGE);
-    this.links = refreshed(monitor::linkProblems, LAG_AGE);
+    this.links = refreshed(monitor::copyProblems, LAG_AGE);
     this.directories = refreshed(monitor::logDirectories, SIZES_AGE);
   }
 

@@ -16,6 +16,11 @@ public final class LinkConfigs {
   /** The topics that a topic is a copy of: see {@link Original}. */
   public static final String COPIED_FROM = "ritsem.copied.from";
 
+  /**
+   * With the time of a restore point, the value of {@link #LINK} while a topic is being restored.
+   */
+  public static final String RESTORE = "restore:";
+
   public static final List<String> ALL = List.of(LINK, FENCED, COPIED_FROM);
 
   private LinkConfigs() {}

@@ -5,6 +5,7 @@ import dev.ritsem.base.WireException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -50,7 +51,25 @@ public record RitsemCall<Q, R>(
   }
 
   /** A request whose call has not been looked up yet. */
-  public record Received(String header, ByteBuffer json) {}
+  public record Received(String header, ByteBuffer json) {
+    /** The same without its {@linkplain #attachment attachment}. */
+    public Received withoutAttachment() {
+      return new Received(header, json.slice(json.position(), endOfJson() - json.position()));
+    }
+
+    /** The bytes after a line of JSON. */
+    public ByteBuffer attachment() {
+      return json.duplicate().position(Math.min(json.limit(), endOfJson() + 1)).slice();
+    }
+
+    private int endOfJson() {
+      int end = json.position();
+      while (end < json.limit() && json.get(end) != '\n') {
+        end++;
+      }
+      return end;
+    }
+  }
 
   /** The first line of a request. */
   public String header() {
@@ -63,6 +82,16 @@ public record RitsemCall<Q, R>(
         .setRequestData(WireJson.encode(header() + "\n", request))
         .setRequestPrincipal(null)
         .setClientHostAddress(new byte[0]);
+  }
+
+  /** The same with an attachment, which follows the JSON after a line break. */
+  public EnvelopeRequestData request(Q request, List<ByteBuffer> attachment) {
+    EnvelopeRequestData envelope = request(request);
+    int attachedBytes = attachment.stream().mapToInt(ByteBuffer::remaining).sum();
+    ByteBuffer all = ByteBuffer.allocate(envelope.requestData().remaining() + 1 + attachedBytes);
+    all.put(envelope.requestData()).put((byte) '\n');
+    attachment.forEach(part -> all.put(part.duplicate()));
+    return envelope.setRequestData(all.flip());
   }
 
   /**

@@ -7,6 +7,14 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
+import dev.ritsem.wire.calls.BackupMessages.BackupLocation;
+import dev.ritsem.wire.calls.BackupMessages.BackupsReport;
+import dev.ritsem.wire.calls.BackupMessages.CommitHold;
+import dev.ritsem.wire.calls.BackupMessages.HoldReport;
+import dev.ritsem.wire.calls.BackupMessages.RangeResults;
+import dev.ritsem.wire.calls.BackupMessages.RestoredBatches;
+import dev.ritsem.wire.calls.BackupMessages.RestoredTopics;
+import dev.ritsem.wire.calls.BackupMessages.TopicIds;
 import dev.ritsem.wire.calls.MeasuredLoads.Traffic;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -118,6 +126,61 @@ public final class RitsemCalls {
   public static final RitsemCall<LeaderQuestion, Empty> CONFIRM_LEADER =
       new RitsemCall<>(
           "ConfirmLeader", 0, AclOperation.CLUSTER_ACTION, LeaderQuestion.class, Empty.class);
+
+  /** Delays the broker's commits, for less than a second, and completes those that have begun. */
+  public static final RitsemCall<CommitHold, Empty> HOLD_COMMITS =
+      new RitsemCall<>("HoldCommits", 0, ALTER, CommitHold.class, Empty.class);
+
+  /** Ends that delay. Fails if it has ended already. */
+  public static final RitsemCall<CommitHold, HoldReport> RELEASE_COMMITS =
+      new RitsemCall<>("ReleaseCommits", 0, ALTER, CommitHold.class, HoldReport.class);
+
+  /** From a backup process, after each restore point. */
+  public static final RitsemCall<BackupStatus, Empty> NOTE_BACKUP =
+      new RitsemCall<>("NoteBackup", 0, ALTER, BackupStatus.class, Empty.class);
+
+  /** Stops monitoring a backup. */
+  public static final RitsemCall<BackupLocation, Empty> FORGET_BACKUP =
+      new RitsemCall<>("ForgetBackup", 0, ALTER, BackupLocation.class, Empty.class);
+
+  /** The backups, and the unfinished restores. */
+  public static final RitsemCall<Empty, BackupsReport> DESCRIBE_BACKUPS =
+      new RitsemCall<>("DescribeBackups", 0, DESCRIBE_CONFIGS, Empty.class, BackupsReport.class);
+
+  /** Creates read-only topics for a restore, or finds those of an interrupted one. */
+  public static final RitsemCall<RestoredTopics, TopicIds> BEGIN_RESTORE =
+      new RitsemCall<>(
+          "BeginRestore",
+          0,
+          ALTER,
+          RestoredTopics.class,
+          TopicIds.class,
+          BackupMessages.REQUEST_BYTES_MAX);
+
+  /** Appends to them, at their leader. Batches that a log has already are skipped. */
+  public static final RitsemCall<RestoredBatches, RangeResults> RESTORE_BATCHES =
+      new RitsemCall<>(
+          "RestoreBatches",
+          0,
+          ALTER,
+          RestoredBatches.class,
+          RangeResults.class,
+          BackupMessages.REQUEST_BYTES_MAX);
+
+  /** Creates or replaces credentials. */
+  public static final RitsemCall<CredentialsReport, Empty> RESTORE_CREDENTIALS =
+      new RitsemCall<>(
+          "RestoreCredentials",
+          0,
+          ALTER,
+          CredentialsReport.class,
+          Empty.class,
+          BackupMessages.REQUEST_BYTES_MAX);
+
+  /** Makes restored topics writable, which aborts their open transactions. */
+  public static final RitsemCall<TopicIds, Empty> FINISH_RESTORE =
+      new RitsemCall<>(
+          "FinishRestore", 0, ALTER, TopicIds.class, Empty.class, BackupMessages.REQUEST_BYTES_MAX);
 
   /** The request of {@link #CONFIRM_LEADER}. */
   public record LeaderQuestion(TopicId topicId, int partition, int leaderEpoch) {

@@ -6,6 +6,7 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.base.limit.PatternThread;
 import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.Timers;
 import dev.ritsem.broker.coordinator.Coordinators;
 import dev.ritsem.broker.coordinator.ResponseCallback;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class TransactionCoordinator {
   private final LongSupplier lowestUsableId;
   private final Clock clock;
   private final PatternThread patterns;
+  private final CommitGate commits;
 
   /**
    * @param producerIds allocates an unused producer id; fails with a {@link WireException} if none
@@ -40,12 +42,28 @@ public final class TransactionCoordinator {
       Supplier<CompletionStage<Long>> producerIds,
       LongSupplier lowestUsableId,
       Clock clock,
+      Timers timers,
       PatternThread patterns) {
     this.coordinators = coordinators;
     this.producerIds = producerIds;
     this.lowestUsableId = lowestUsableId;
     this.clock = clock;
     this.patterns = patterns;
+    this.commits =
+        new CommitGate(
+            timers,
+            () ->
+                coordinators
+                    .<Boolean>collect(TransactionCoordinator::ifCommitting)
+                    .thenApply(found -> !found.isEmpty()));
+  }
+
+  private static @Nullable Boolean ifCommitting(TransactionStateMachine machine) {
+    return machine.isCommitting() ? true : null;
+  }
+
+  public CommitGate commits() {
+    return commits;
   }
 
   /**
@@ -78,14 +96,16 @@ public final class TransactionCoordinator {
   }
 
   private void end(EndTransaction request, long offeredProducerId) {
-    ResponseCallback<EndTransactionResult> reply = request.reply();
-    coordinators.tell(
-        request.with(
-            offeredProducerId,
-            offering(
-                reply,
-                EndTransactionResult.PRODUCER_ID_NEEDED,
-                () -> fetch(reply, fresh -> end(request, fresh)))));
+    ResponseCallback<EndTransactionResult> reply =
+        offering(
+            request.reply(),
+            EndTransactionResult.PRODUCER_ID_NEEDED,
+            () -> fetch(request.reply(), fresh -> end(request, fresh)));
+    if (request.committed()) {
+      commits.pass(reply, counted -> coordinators.tell(request.with(offeredProducerId, counted)));
+    } else {
+      coordinators.tell(request.with(offeredProducerId, reply));
+    }
   }
 
   /** A callback that passes responses on, and retries the request if it needs a new producer id. */

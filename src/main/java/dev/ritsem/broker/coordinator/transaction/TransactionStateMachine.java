@@ -529,4 +529,9 @@ public final class TransactionStateMachine
     TransactionMetadata current = logged;
     return current == null ? null : TransactionListing.of(transactionalId, current);
   }
+
+  /** Whether a commit is decided, and some of its markers may be missing. */
+  boolean isCommitting() {
+    return logged != null && logged.state() == TransactionState.PREPARE_COMMIT;
+  }
 }

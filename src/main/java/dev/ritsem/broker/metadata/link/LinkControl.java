@@ -4,6 +4,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.broker.metadata.controller.ControllerResult;
 import dev.ritsem.broker.metadata.controller.Decisions;
+import dev.ritsem.broker.metadata.controller.EventWrites;
 import dev.ritsem.broker.metadata.controller.PolicyVerdicts;
 import dev.ritsem.broker.metadata.controller.SubjectControl;
 import dev.ritsem.broker.metadata.image.ClusterImage;
@@ -11,11 +12,13 @@ import dev.ritsem.broker.metadata.image.MetadataEvent;
 import dev.ritsem.broker.metadata.link.LinkEvent.LinkChanged;
 import dev.ritsem.broker.metadata.link.LinkEvent.LinkDeleted;
 import dev.ritsem.broker.metadata.link.LinkEvent.MirrorStopped;
+import dev.ritsem.broker.metadata.link.LinkRequest.BeginRestore;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
 import dev.ritsem.broker.metadata.link.LinkRequest.CopyAccess;
 import dev.ritsem.broker.metadata.link.LinkRequest.CopyCredentials;
 import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.DeleteLink;
+import dev.ritsem.broker.metadata.link.LinkRequest.FinishRestore;
 import dev.ritsem.broker.metadata.link.LinkRequest.FollowSource;
 import dev.ritsem.broker.metadata.link.LinkRequest.NoteCaughtUp;
 import dev.ritsem.broker.metadata.link.LinkRequest.RefusedTopic;
@@ -24,6 +27,7 @@ import dev.ritsem.broker.metadata.link.LinkRequest.StopMirror;
 import dev.ritsem.broker.metadata.link.LinksImage.Mirrored;
 import dev.ritsem.broker.metadata.producer.ProducerIdsImage;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
+import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import java.util.ArrayList;
@@ -52,6 +56,15 @@ public final class LinkControl implements SubjectControl {
     decisions.on(ChangeLinkState.class, LinkControl::changeState);
     decisions.on(DeleteLink.class, (image, request) -> counted(delete(image, request.name())));
     decisions.on(FollowSource.class, this::follow);
+    decisions.on(
+        BeginRestore.class,
+        (image, request, policies) ->
+            new RestoreDecisions(topics, request.restore(), policies)
+                .begin(image, sources.clock().nowMs()));
+    decisions.on(
+        FinishRestore.class,
+        (image, request) ->
+            promote(List.of(), RestoreDecisions.unfinished(image, request.topics())));
     decisions.on(
         CopyAccess.class,
         (image, request) -> counted(new AccessDecisions(image, request.link()).of(request)));
@@ -114,8 +127,25 @@ public final class LinkControl implements SubjectControl {
     if (mirrors.isEmpty() || LinksImage.of(image).links().get(name) != null) {
       events.addAll(inState(LinksImage.of(image).require(name), LinkState.PROMOTED));
     }
-    mirrors.forEach(one -> events.addAll(MirrorTopics.promote(one.topic())));
-    return new ControllerResult<>(events, mirrors.size());
+    return promote(events, mirrors.stream().map(Mirrored::topic).toList());
+  }
+
+  /** As many as fit into one write, because a failover must not cut the events of a topic. */
+  private static ControllerResult<Integer> promote(
+      List<MetadataEvent> first, List<TopicImage> mirrors) {
+    List<MetadataEvent> events = new ArrayList<>(first);
+    long bytes = first.stream().mapToLong(EventWrites::sizeOf).sum();
+    int promoted = 0;
+    for (TopicImage mirror : mirrors) {
+      List<MetadataEvent> own = MirrorTopics.promote(mirror);
+      bytes += own.stream().mapToLong(EventWrites::sizeOf).sum();
+      if (promoted > 0 && bytes > EventWrites.BYTES_MAX) {
+        break;
+      }
+      events.addAll(own);
+      promoted++;
+    }
+    return new ControllerResult<>(events, promoted);
   }
 
   private static List<MetadataEvent> delete(ClusterImage image, String name) {

@@ -6,6 +6,7 @@ import dev.ritsem.broker.metadata.access.ScramRecord;
 import dev.ritsem.broker.metadata.controller.ControllerRequest;
 import dev.ritsem.broker.metadata.quota.ClientQuota;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
+import dev.ritsem.wire.calls.BackupMessages.RestoredTopics;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.Original;
@@ -20,10 +21,16 @@ public sealed interface LinkRequest<R> extends ControllerRequest<R> {
   record CreateLink(LinkDefinition definition) implements LinkRequest<Integer> {}
 
   /**
-   * Pauses, resumes or promotes a link. A promotion is final, and responds with its number of
-   * topics.
+   * Pauses, resumes or promotes a link. A promotion is final. It responds with the number of topics
+   * that it has promoted, and must be repeated until that is 0.
    */
   record ChangeLinkState(String name, LinkState state) implements LinkRequest<Integer> {}
+
+  /** Creates the mirrors of a restore, unless it has them. All are created, or none. */
+  record BeginRestore(RestoredTopics restore) implements LinkRequest<List<TopicId>> {}
+
+  /** Promotes some of those that remain, and responds with their number. */
+  record FinishRestore(List<TopicId> topics) implements LinkRequest<Integer> {}
 
   /** Deletes a link that has no mirrors. */
   record DeleteLink(String name) implements LinkRequest<Integer> {}

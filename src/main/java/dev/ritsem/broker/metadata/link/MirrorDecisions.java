@@ -85,7 +85,7 @@ record MirrorDecisions(
             image,
             MirrorTopics.marks(link.name(), source.originals()),
             link.prefix() + source.name(),
-            link.prefix().isEmpty() && isNewHere(source.id()) ? source.id() : null,
+            link.prefix().isEmpty() && isNewHere(image, source.originals()) ? source.id() : null,
             replicationFactor,
             source.shape(),
             policies);
@@ -93,11 +93,12 @@ record MirrorDecisions(
   }
 
   /** A broker that was down may still have the files of an earlier topic with this ID. */
-  private boolean isNewHere(TopicId id) {
+  static boolean isNewHere(ClusterImage image, List<Original> originals) {
+    TopicId id = originals.getFirst().topicId();
     return LinksImage.of(image).mirrors().get(id) == null
         && DeletedTopicsImage.findUnpurged(image, id) == null
-        && !isCopyOf(id)
-        && source.originals().size() <= Original.KEPT_MAX;
+        && !originals.contains(new Original(image.clusterId(), id))
+        && originals.size() <= Original.KEPT_MAX;
   }
 
   /**

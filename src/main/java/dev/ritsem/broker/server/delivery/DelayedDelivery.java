@@ -185,7 +185,9 @@ public final class DelayedDelivery {
       Partition partition = replicas.find(new TopicPartition(name, i));
       if (partition != null) {
         PartitionView view = partition.view();
-        if (view.role() == Role.LEADER && view.config().value(TopicSettings.DELAYED_DELIVERY)) {
+        if (view.role() == Role.LEADER
+            && !view.config().isMirror()
+            && view.config().value(TopicSettings.DELAYED_DELIVERY)) {
           deliverTo(partition, view.leaderEpoch(), delayed, partitions);
         }
       }

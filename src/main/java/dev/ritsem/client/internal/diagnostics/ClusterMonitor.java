@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,7 @@ public final class ClusterMonitor {
     return logDirectories(state)
         .thenCombine(groupLags(state), (disks, lags) -> HealthRules.of(state, disks, lags))
         .thenCombine(connectors(state), HealthRules::with)
-        .thenCombine(linkProblems(state), HealthRules::plus)
+        .thenCombine(copyProblems(state), HealthRules::plus)
         .thenCombine(balancerStatus(state), HealthRules::with);
   }
 
@@ -158,9 +159,12 @@ public final class ClusterMonitor {
     return connectors.read(state);
   }
 
-  /** One for each link that is paused, stuck or behind. */
-  public CompletionStage<List<Health.Problem>> linkProblems(ClusterState state) {
-    return LinkProblems.read(reader, state);
+  /** One for each link that is paused, stuck or behind, for each backup, and for restores. */
+  public CompletionStage<List<Health.Problem>> copyProblems(ClusterState state) {
+    return LinkProblems.read(reader, state)
+        .thenCombine(
+            BackupProblems.read(reader, state),
+            (links, backups) -> Stream.concat(links.stream(), backups.stream()).toList());
   }
 
   /** The balancer's status and the hot partitions. */

@@ -45,6 +45,8 @@ public final class HealthRules {
           FAILED_CONNECTORS,
           NO_RACK,
           LinkProblems.KIND,
+          BackupProblems.KIND,
+          BackupProblems.RESTORING,
           Redundancy.FEW_VOTERS,
           Redundancy.UNREPLICATED,
           RestartProblems.REPEATED,

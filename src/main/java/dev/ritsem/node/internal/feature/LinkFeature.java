@@ -11,8 +11,10 @@ import dev.ritsem.broker.metadata.link.LinkRequest;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
 import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.DeleteLink;
+import dev.ritsem.broker.metadata.link.Promotions;
 import dev.ritsem.broker.security.access.AccessSettings;
 import dev.ritsem.broker.security.access.RequestAccess;
+import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.util.List;
 import java.util.Objects;
@@ -64,9 +66,7 @@ public final class LinkFeature implements Feature {
     node.handlers()
         .calls()
         .addAsync(RitsemCalls.CREATE_LINK, (link, user) -> ask(node, user, new CreateLink(link)))
-        .addAsync(
-            RitsemCalls.CHANGE_LINK,
-            (change, user) -> ask(node, user, new ChangeLinkState(change.name(), change.state())))
+        .addAsync(RitsemCalls.CHANGE_LINK, (change, user) -> change(node, user, change))
         .addAsync(
             RitsemCalls.DELETE_LINK, (link, user) -> ask(node, user, new DeleteLink(link.name())))
         .addAsync(RitsemCalls.DESCRIBE_LINKS, (empty, user) -> running.describe())
@@ -82,6 +82,15 @@ public final class LinkFeature implements Feature {
         .add(RitsemCalls.DESCRIBE_FENCES, empty -> running.describeFences())
         .addAsync(RitsemCalls.VERIFY_MIRROR, (at, user) -> running.verify(at));
     node.metrics().add(new LinkMetrics(running));
+  }
+
+  private static CompletionStage<RitsemCalls.Empty> change(
+      NodeContext node, RequestAccess user, RitsemCalls.LinkChange change) {
+    ChangeLinkState request = new ChangeLinkState(change.name(), change.state());
+    return change.state() == LinkState.PROMOTED
+        ? Promotions.complete(user.asClientOf(node.controller()), request)
+            .thenApply(done -> new RitsemCalls.Empty())
+        : ask(node, user, request);
   }
 
   private static CompletionStage<RitsemCalls.Empty> ask(

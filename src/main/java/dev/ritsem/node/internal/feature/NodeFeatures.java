@@ -70,6 +70,7 @@ public final class NodeFeatures {
         new InternalTopicsFeature(groups, transactions, shares, tier, registry),
         new BalanceFeature(),
         new LinkFeature(LinkFeature::connectedSources),
+        new BackupFeature(transactions),
         new SecurityFeature(),
         new DelegationTokenFeature(),
         new QuotaFeature(),

@@ -9,6 +9,7 @@ import dev.ritsem.broker.coordinator.CoordinatorSettings;
 import dev.ritsem.broker.coordinator.CoordinatorTopic;
 import dev.ritsem.broker.coordinator.ProducerIds;
 import dev.ritsem.broker.coordinator.TransactionEnds;
+import dev.ritsem.broker.coordinator.transaction.CommitGate;
 import dev.ritsem.broker.coordinator.transaction.MarkerSender;
 import dev.ritsem.broker.coordinator.transaction.TransactionCoordinator;
 import dev.ritsem.broker.coordinator.transaction.TransactionMeters;
@@ -50,6 +51,7 @@ public final class TransactionFeature implements Feature {
 
   private final GroupFeature groups;
   private @Nullable TransactionVerifier verifier;
+  private @Nullable CommitGate commits;
 
   /**
    * @param groups commit offsets in transactions
@@ -61,6 +63,10 @@ public final class TransactionFeature implements Feature {
   /** Verifies partitions with a transaction's coordinator, on any broker. */
   TransactionVerifier verifier() {
     return Objects.requireNonNull(verifier, "the transaction coordinator has not started");
+  }
+
+  CommitGate commits() {
+    return Objects.requireNonNull(commits, "the transaction coordinator has not started");
   }
 
   /**
@@ -98,7 +104,13 @@ public final class TransactionFeature implements Feature {
             node.controller(), () -> ProducerIdsImage.of(node.images().current()).lowestUsable());
     TransactionCoordinator transactions =
         new TransactionCoordinator(
-            runtime, producerIds::next, producerIds::lowestUsable, node.clock(), groups.patterns());
+            runtime,
+            producerIds::next,
+            producerIds::lowestUsable,
+            node.clock(),
+            node.timers(),
+            groups.patterns());
+    commits = transactions.commits();
     markers.reportTo(transactions);
     CoordinatorLocator locator = node.coordinatorLocator(topic);
     node.handlers().addCoordinators(CoordinatorType.TRANSACTION, locator);

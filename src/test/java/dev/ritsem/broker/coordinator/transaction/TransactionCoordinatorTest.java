@@ -35,6 +35,7 @@ class TransactionCoordinatorTest {
           this::nextId,
           () -> 0,
           new ManualClock(NOW_MS),
+          (delayMs, task) -> {},
           new PatternThread(Runnable::run, () -> 0));
   private List<TransactionListing> listed = List.of();
 

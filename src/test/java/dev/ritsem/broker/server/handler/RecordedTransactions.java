@@ -16,6 +16,7 @@ public final class RecordedTransactions
         () -> CompletableFuture.completedFuture(1_000L),
         () -> 0,
         SystemClock.INSTANCE,
+        (delayMs, task) -> {},
         new PatternThread(Runnable::run, () -> 0));
   }
 }

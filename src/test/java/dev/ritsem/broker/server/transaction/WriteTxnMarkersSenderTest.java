@@ -103,6 +103,7 @@ class WriteTxnMarkersSenderTest {
             () -> CompletableFuture.completedFuture(0L),
             () -> 0,
             SystemClock.INSTANCE,
+            (delayMs, task) -> {},
             new PatternThread(Runnable::run, () -> 0)));
   }
 

@@ -13,6 +13,7 @@ import dev.ritsem.broker.server.handler.ResponseSender;
 import dev.ritsem.broker.server.handler.TopicPermissions;
 import dev.ritsem.broker.server.quota.ConnectionQuota;
 import dev.ritsem.wire.calls.RitsemCall;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,19 +68,37 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
    */
   public <Q, R> RitsemCallHandler addAsync(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
-    return addInTurn(call, answer, (envelope, caller) -> authorizedUser(call, envelope, caller));
+    return addInTurn(
+        call, decoding(call, answer), (envelope, caller) -> authorizedUser(call, envelope, caller));
+  }
+
+  /** Like {@link #addAsync}, for a call with an attachment, which is valid until it is answered. */
+  public <Q, R> RitsemCallHandler addWithAttachment(
+      RitsemCall<Q, R> call, BiFunction<Q, ByteBuffer, CompletionStage<R>> answer) {
+    return addInTurn(
+        call,
+        (request, user) ->
+            answer.apply(call.arguments(request.withoutAttachment()), request.attachment()),
+        (envelope, caller) -> authorizedUser(call, envelope, caller));
+  }
+
+  private static <Q, R> BiFunction<RitsemCall.Received, RequestAccess, CompletionStage<R>> decoding(
+      RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
+    return (request, user) -> answer.apply(call.arguments(request), user);
   }
 
   /** Like {@link #addAsync}, for a call whose answer checks the ACL on each topic itself. */
   public <Q, R> RitsemCallHandler addForTopics(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
     return addInTurn(
-        call, answer, (envelope, caller) -> EnvelopeUser.access(envelope, caller.access()));
+        call,
+        decoding(call, answer),
+        (envelope, caller) -> EnvelopeUser.access(envelope, caller.access()));
   }
 
-  private <Q, R> RitsemCallHandler addInTurn(
-      RitsemCall<Q, R> call,
-      BiFunction<Q, RequestAccess, CompletionStage<R>> answer,
+  private <R> RitsemCallHandler addInTurn(
+      RitsemCall<?, R> call,
+      BiFunction<RitsemCall.Received, RequestAccess, CompletionStage<R>> answer,
       BiFunction<EnvelopeRequestData, RequestContext, RequestAccess> users) {
     return register(
         call,
@@ -91,15 +110,20 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
         });
   }
 
-  private <Q, R> CompletionStage<EnvelopeResponseData> onThreads(
-      RitsemCall<Q, R> call,
-      BiFunction<Q, RequestAccess, CompletionStage<R>> answer,
+  private <R> CompletionStage<EnvelopeResponseData> onThreads(
+      RitsemCall<?, R> call,
+      BiFunction<RitsemCall.Received, RequestAccess, CompletionStage<R>> answer,
       EnvelopeRequestData envelope,
       RequestAccess user,
       Reply reply) {
     Executor ofUser = threads.of(user.account());
     return CompletableFuture.completedFuture(envelope)
-        .thenComposeAsync(request -> answer.apply(arguments(call, request, reply), user), ofUser)
+        .thenComposeAsync(
+            request -> {
+              requireClient(reply);
+              return answer.apply(RitsemCall.receive(request), user);
+            },
+            ofUser)
         .thenApplyAsync(result -> response(call, result, reply), ofUser);
   }
 

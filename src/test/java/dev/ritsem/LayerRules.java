@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** Which of the eight folders may use which. docs/internals/packages.md draws the same. */
 class LayerRules {
   private static final DescribedPredicate<JavaClass> SERVICES_AND_TOOLS =
-      in("service", "tool").and(not(in("tool.cli.node")));
+      in("service", "tool").and(not(in("tool.cli.node", "tool.cli.backup")));
 
   @ArchTest
   static final ArchRule folders_use_only_the_folders_below_them =
@@ -76,9 +76,9 @@ class LayerRules {
 
   /** The root of the command line lists a node's settings. */
   @ArchTest
-  static final ArchRule only_the_commands_of_a_node_use_the_broker =
+  static final ArchRule only_the_commands_of_nodes_and_backups_use_the_broker =
       noClasses()
-          .that(in("tool").and(not(in("tool.cli.node"))))
+          .that(in("tool").and(not(in("tool.cli.node", "tool.cli.backup"))))
           .and()
           .resideOutsideOfPackage("dev.ritsem.tool.cli")
           .should()

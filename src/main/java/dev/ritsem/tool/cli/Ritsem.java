@@ -1,6 +1,8 @@
 package dev.ritsem.tool.cli;
 
 import dev.ritsem.tool.cli.CommandGroup.Member;
+import dev.ritsem.tool.cli.backup.BackupCommand;
+import dev.ritsem.tool.cli.backup.RestoreCommand;
 import dev.ritsem.tool.cli.cluster.BalanceCommand;
 import dev.ritsem.tool.cli.cluster.CanRestartCommand;
 import dev.ritsem.tool.cli.cluster.DebugCommand;
@@ -136,6 +138,12 @@ final class Ritsem extends RitsemCommand {
                       "Control the partition balancer.",
                       console -> new BalanceCommand()),
                   new Member("elect", "Elect partition leaders.", console -> new ElectCommand()),
+                  new Member(
+                      "backup", "Back up a cluster continuously.", console -> new BackupCommand()),
+                  new Member(
+                      "restore",
+                      "Restore a cluster or topics from a backup.",
+                      console -> new RestoreCommand()),
                   new Member("disks", "Manage log directories.", console -> new DisksCommand()),
                   new Member(
                       "rebuild-quorum",

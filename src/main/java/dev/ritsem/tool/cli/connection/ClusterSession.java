@@ -25,6 +25,7 @@ import dev.ritsem.tool.cli.output.AnnouncedWait;
 import dev.ritsem.tool.cli.output.ToolLog;
 import dev.ritsem.wire.registryclient.RemoteRegistry;
 import dev.ritsem.wire.routing.BrokerClient;
+import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.transport.BrokerAddress;
 import dev.ritsem.wire.transport.StartNotice;
 import java.time.Duration;
@@ -154,6 +155,11 @@ public final class ClusterSession implements AutoCloseable {
 
   public ClusterMonitor monitor() {
     return monitor.get();
+  }
+
+  /** For backups and restores, which send requests of their own. */
+  public ClusterClient cluster() {
+    return connection().cluster();
   }
 
   /** Searches the records of topics. */

@@ -14,6 +14,7 @@ public final class Progress implements AutoCloseable {
 
   private static final String CLEAR = "\r\033[K";
   private static final long REDRAW_NANOS = 200_000_000L;
+  private static final int BAR_CHARACTERS = 20;
   private static final double MB = 1024 * 1024;
 
   private final @Nullable PrintWriter err;
@@ -70,10 +71,7 @@ public final class Progress implements AutoCloseable {
   }
 
   private String line(long now) {
-    String share =
-        totalBytes > 0
-            ? String.format(Locale.ROOT, " %3d %%", Math.min(100, 100 * bytes / totalBytes))
-            : "";
+    String share = totalBytes > 0 ? bar((int) Math.min(100, 100 * bytes / totalBytes)) : "";
     return String.format(
         Locale.ROOT,
         "%s%s%s  %.1f MB  %.1f MB/s",
@@ -82,6 +80,16 @@ public final class Progress implements AutoCloseable {
         records > 0 ? String.format(Locale.ROOT, "  %,d records", records) : "",
         bytes / MB,
         bytes / MB / seconds(now));
+  }
+
+  private static String bar(int percent) {
+    int filled = BAR_CHARACTERS * percent / 100;
+    return String.format(
+        Locale.ROOT,
+        " [%s%s] %3d %%",
+        "#".repeat(filled),
+        " ".repeat(BAR_CHARACTERS - filled),
+        percent);
   }
 
   private double seconds(long now) {

@@ -245,6 +245,8 @@ ritsem.coordinator.group:type=group:
 ritsem.coordinator.group:type=group-lag:
   lag: Number of offsets from the committed offset to the high watermark, or of unfinished records for a share group.
 
+ritsem.server:type=Backup:
+  RestorePointAgeSeconds: Age of the newest complete restore point of a [backup](../guides/operate/backup-and-restore.md). Without one, it is the time since 1970.
 ritsem.server:type=Link:
   LagRecords: Number of offsets that the [mirror partitions](../guides/migrate/link.md) led by this node lack, as far as it is known.
   MaxLagSeconds: Age of the newest state of the source that all those partitions are known to have.

@@ -4,6 +4,7 @@ import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.broker.backup.RunningBackup;
 import dev.ritsem.broker.security.TestCertificate;
 import dev.ritsem.broker.server.RecordingReporter;
 import dev.ritsem.client.AdminSettings;
@@ -283,7 +284,7 @@ class BrokerMetricsTest {
   }
 
   @Test
-  void prometheusGetsWhatTheDashboardsAndAlertsAskFor() throws Exception {
+  void prometheusGetsWhatTheDashboardsAndAlertsAskFor(@TempDir Path backup) throws Exception {
     Set<String> asked = new TreeSet<>();
     try (Stream<Path> files = Files.walk(MONITORING)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -295,6 +296,9 @@ class BrokerMetricsTest {
         dev.ritsem.client.Admin.create(
             AdminSettings.create().withBootstrapServers(node.bootstrapServers()))) {
       admin.createLink(NewLink.fromProfile("east", "absent")).toCompletableFuture().join();
+      try (RunningBackup running = new RunningBackup(node.bootstrapServers(), backup)) {
+        running.nextPoint();
+      }
       awaitAsserted(() -> {
         Set<String> served = new HashSet<>(series("/metrics").keySet());
         served.addAll(series("/metrics/cluster").keySet());

@@ -22,6 +22,7 @@ import dev.ritsem.broker.replication.hosting.ReplicaHost;
 import dev.ritsem.broker.server.Connection;
 import dev.ritsem.broker.server.InProcessConnection;
 import dev.ritsem.node.internal.feature.Feature;
+import dev.ritsem.node.internal.feature.TransactionFeature;
 import dev.ritsem.simulation.SimulatedThreads.EventLoop;
 import java.util.List;
 import java.util.Random;
@@ -187,7 +188,7 @@ class ClusterMutation {
   }
 
   /** The features that brokers have besides the usual ones. */
-  List<Feature> moreFeatures(Cluster cluster) {
+  List<Feature> moreFeatures(Cluster cluster, TransactionFeature transactions) {
     return List.of();
   }
 

@@ -110,7 +110,7 @@ final class FrontEnd {
     if (cluster.mutation().hasShareGroups()) {
       features.add(new ShareFeature(groups));
     }
-    features.addAll(cluster.mutation().moreFeatures(cluster));
+    features.addAll(cluster.mutation().moreFeatures(cluster, transactions));
     return features;
   }
 

@@ -2,47 +2,35 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
-import dev.ritsem.base.TopicIdPartition;
 import dev.ritsem.broker.link.LinkSettings;
 import dev.ritsem.broker.link.LinkSources.Connections;
-import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.link.ClusterLink;
 import dev.ritsem.broker.metadata.link.LinkRequest.ChangeLinkState;
 import dev.ritsem.broker.metadata.link.LinkRequest.CreateLink;
 import dev.ritsem.broker.metadata.link.LinksImage;
-import dev.ritsem.broker.metadata.link.Mirror;
 import dev.ritsem.broker.metadata.link.MirrorStop;
-import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicRef;
 import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
-import dev.ritsem.broker.server.Connection;
 import dev.ritsem.node.internal.feature.Feature;
 import dev.ritsem.node.internal.feature.LinkFeature;
+import dev.ritsem.node.internal.feature.TransactionFeature;
 import dev.ritsem.simulation.Operator.Operation;
-import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.Invariant;
-import dev.ritsem.simulation.invariant.StoredBatch;
-import dev.ritsem.testing.Seeds;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -54,17 +42,16 @@ import org.jspecify.annotations.Nullable;
  * times. In some runs it is promoted or switched, and in some its mirror is deleted and copied
  * again.
  */
-final class Links extends ClusterMutation {
+final class Links extends MirrorChecks {
   /** The source's leader epochs stay far below, and a mirror's own are above. */
   static final int MIRROR_EPOCH_MIN = 10_000;
 
-  private static final String PREFIX = "copy-";
   private static final LinkDefinition LINK =
       new LinkDefinition(
           "self", "localhost:9092", "", ClusterScenario.TOPIC, ".*", PREFIX, 3, false, false);
-  private static final BrokerId ANY = new BrokerId(Integer.MAX_VALUE);
+
   private static final int STEP_MS = 150;
-  private static final int ONE_IN_UNCLEAN = 5;
+
   private static final int OUTAGE_MS_MAX = 6_000;
 
   /** What the links must have met. */
@@ -85,8 +72,6 @@ final class Links extends ClusterMutation {
   }
 
   private final Set<Mechanism> reached = EnumSet.noneOf(Mechanism.class);
-  private final Map<TopicIdPartition, ObservedMirror> mirrors = new LinkedHashMap<>();
-  private final Map<TopicIdPartition, CommittedLog> sources = new HashMap<>();
 
   /**
    * The end of the source's log when a group's client sent an offset, by the source's topic, the
@@ -94,7 +79,6 @@ final class Links extends ClusterMutation {
    */
   private final Map<String, NavigableMap<Long, Long>> endsAtCommit = new HashMap<>();
 
-  private @Nullable Cluster running;
   private @Nullable LinkSwitchover switchover;
   private long deleteAtMs = Long.MAX_VALUE;
 
@@ -105,32 +89,19 @@ final class Links extends ClusterMutation {
   private long pausedUntilMs;
 
   Set<Mechanism> reached() {
+    if (hasDamagedMirror()) {
+      reached.add(Mechanism.DAMAGED_MIRROR);
+    }
     return reached;
   }
 
   @Override
   ClusterScenario scenario(ClusterScenario any) {
-    ClusterScenario drawn =
-        any.segmentBytes() % ONE_IN_UNCLEAN == 0
-            ? Focus.UNCLEAN_ELECTION.narrow(any, Seeds.random(any.segmentBytes()))
-            : any;
-    Set<Operation> operations = new TreeSet<>(drawn.operations());
-    operations.removeAll(
-        Set.of(
-            Operation.REPLACE_BROKER,
-            Operation.ACCEPT_LOST_MARKER,
-            Operation.DELETE_AFTER_FAILOVER));
-    ClusterScenario scenario =
-        drawn
-            .with(drawn.faults(), operations)
-            .withSettings(Map.of(LinkSettings.SYNC_INTERVAL_MS, "300"));
-    return drawn.segmentBytes() % 2 == 0 && !operations.contains(Operation.ACCEPT_LOSS)
-        ? scenario.withCoordinators()
-        : scenario;
+    return super.scenario(any).withSettings(Map.of(LinkSettings.SYNC_INTERVAL_MS, "300"));
   }
 
   @Override
-  List<Feature> moreFeatures(Cluster cluster) {
+  List<Feature> moreFeatures(Cluster cluster, TransactionFeature transactions) {
     return List.of(
         new LinkFeature(node ->
             link ->
@@ -143,37 +114,15 @@ final class Links extends ClusterMutation {
     return (broker, api, request, version) ->
         cluster.scheduler().nowMs() < cutUntilMs
             ? CompletableFuture.failedFuture(new NetworkException("the link is cut"))
-            : brokers.send(
-                broker.equals(ANY)
-                    ? cluster.brokers().get(cluster.random().nextInt(cluster.brokers().size()))
-                    : broker,
-                api,
-                request,
-                version);
-  }
-
-  @Override
-  boolean checksItself(TopicImage topic) {
-    return topic.name().startsWith(PREFIX);
+            : brokers.send(resolve(broker), api, request, version);
   }
 
   /** What only the other invariants are told. */
   Invariant listener() {
-    return new Invariant() {
-      @Override
-      public void committed(CommittedLog log, StoredBatch batch) {
-        sources.putIfAbsent(log.partition(), log);
-      }
-
-      @Override
-      public void lossAccepted(CommittedLog log) {
-        mirrors.values().forEach(ObservedMirror::sourceLostRecords);
-      }
-
+    return new SourceListener() {
       @Override
       public void offsetSent(String group, long offset) {
-        List<ObservedPartition> partitions =
-            Objects.requireNonNull(running).observer().clientPartitions();
+        List<ObservedPartition> partitions = cluster().observer().clientPartitions();
         if (partitions.size() == 1) {
           endsAtCommit
               .computeIfAbsent(
@@ -182,11 +131,6 @@ final class Links extends ClusterMutation {
         }
       }
     };
-  }
-
-  @Override
-  void assembled(Cluster cluster) {
-    running = cluster;
   }
 
   @Override
@@ -247,30 +191,6 @@ final class Links extends ClusterMutation {
     }
   }
 
-  private Collection<ObservedMirror> presentMirrors() {
-    observeMirrors(Objects.requireNonNull(running));
-    return mirrors.values().stream().filter(ObservedMirror::exists).toList();
-  }
-
-  @Override
-  boolean survivesPowerLoss(BrokerId victim) {
-    return presentMirrors().stream().allMatch(mirror -> mirror.survivesPowerLoss(victim));
-  }
-
-  @Override
-  boolean takesDamage(DamageTrial damage) {
-    List<ObservedMirror> hit =
-        presentMirrors().stream().filter(mirror -> mirror.isHitBy(damage)).toList();
-    if (!hit.stream().allMatch(mirror -> mirror.survives(damage))) {
-      return false;
-    }
-    for (ObservedMirror mirror : hit) {
-      mirror.take(damage);
-      reached.add(Mechanism.DAMAGED_MIRROR);
-    }
-    return true;
-  }
-
   private void interrupt(Cluster cluster, long nowMs) {
     Random random = cluster.random();
     if (nowMs < endMs && nowMs > Math.max(cutUntilMs, pausedUntilMs) && random.nextInt(40) == 0) {
@@ -284,31 +204,9 @@ final class Links extends ClusterMutation {
     }
   }
 
-  private void observeMirrors(Cluster cluster) {
-    ClusterImage image = cluster.observer().image();
-    cluster
-        .observer()
-        .clientPartitions()
-        .forEach(partition -> sources.putIfAbsent(partition.id(), partition.log()));
-    for (Mirror mirror : LinksImage.of(image).mirrors()) {
-      TopicImage topic = TopicsImage.of(image).find(mirror.topicId());
-      for (int number = 0; topic != null && number < topic.partitions().size(); number++) {
-        CommittedLog source =
-            sources.get(new TopicIdPartition(mirror.sourceId(), mirror.sourceTopic(), number));
-        if (source != null) {
-          mirrors.computeIfAbsent(
-              new TopicIdPartition(topic.id(), topic.name(), number),
-              id -> new ObservedMirror(cluster, id, source));
-        }
-      }
-    }
-  }
-
   private void check() {
+    checkMirrors();
     for (ObservedMirror mirror : presentMirrors()) {
-      mirror.rememberSource();
-      mirror.check();
-      mirror.acceptLostEnd();
       mirror
           .stop()
           .filter(stop -> stop.reason() == MirrorStop.Reason.DIVERGED)
@@ -323,18 +221,6 @@ final class Links extends ClusterMutation {
       from.checkAfterAction(() -> checkOffsetsFollowRecords(commit));
     }
     return response;
-  }
-
-  @Override
-  Consumer<ApiMessage> handling(
-      BrokerProcess process,
-      Connection connection,
-      ApiMessage request,
-      Consumer<ApiMessage> respond) {
-    return response -> {
-      mirrors.values().forEach(mirror -> mirror.look(process));
-      respond.accept(response);
-    };
   }
 
   /**

@@ -3,11 +3,13 @@ package dev.ritsem.simulation;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
+import dev.ritsem.broker.backup.restore.SavedBatches;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.read.LogView;
 import dev.ritsem.broker.metadata.link.LinksImage;
 import dev.ritsem.broker.metadata.link.MirrorStop;
 import dev.ritsem.broker.metadata.link.MirrorStop.Reason;
+import dev.ritsem.broker.metadata.link.RestoreDecisions;
 import dev.ritsem.broker.metadata.topic.ElectionType;
 import dev.ritsem.broker.metadata.topic.MirrorTopics;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
@@ -20,11 +22,13 @@ import dev.ritsem.broker.replication.Role;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.KeyValueState;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -61,6 +65,10 @@ final class ObservedMirror {
     this.cluster = cluster;
     this.id = id;
     this.source = source;
+  }
+
+  CommittedLog source() {
+    return source;
   }
 
   TopicId sourceId() {
@@ -140,6 +148,36 @@ final class ObservedMirror {
                 source.hasOpenTransaction() ? "open" : "committed",
                 source.endOffset()));
     return source.endOffset();
+  }
+
+  /** A batch that the source has lost, from a backup that is older than this checker. */
+  void allow(Collection<StoredBatch> lost) {
+    lost.stream().filter(batch -> !lostAtSource.contains(batch)).forEach(lostAtSource::add);
+  }
+
+  /**
+   * After a restore, each replica has exactly these batches, apart from compaction and retention.
+   */
+  void checkRestored(List<StoredBatch> saved, long startOffset, long endOffset) {
+    for (BrokerId broker : registration().replicas()) {
+      LogView log = logOn(broker).orElseThrow();
+      List<StoredBatch> copied =
+          batchesOn(cluster.machine(broker).disk()).stream()
+              .filter(batch -> !isOwn(batch))
+              .toList();
+      require(
+          log.logEndOffset() >= endOffset
+              && log.logStartOffset() >= startOffset
+              && copied.stream().allMatch(batch -> batch.nextOffset() <= endOffset)
+              && (source.isCompacted()
+                  || cluster.scenario().tiered()
+                  || saved.stream()
+                      .allMatch(batch ->
+                          batch.nextOffset() <= log.logStartOffset() || copied.contains(batch))),
+          "RestoreIsAtomic",
+          "broker %s has offsets %d to %d, and the point %d to %d"
+              .formatted(broker, log.logStartOffset(), log.logEndOffset(), startOffset, endOffset));
+    }
   }
 
   void checkSourceEndsAt(long offset) {
@@ -315,12 +353,15 @@ final class ObservedMirror {
     return isOfAnother ? List.of() : files;
   }
 
+  /** With the producer IDs that they had before a restore. */
   private static List<StoredBatch> batchesIn(byte[] bytes) {
     List<StoredBatch> batches = new ArrayList<>();
     int at = 0;
     StoredBatch batch = StoredBatch.at(ByteBuffer.wrap(bytes), at);
     while (batch != null) {
-      batches.add(batch);
+      batches.add(
+          StoredBatch.of(
+              SavedBatches.withOriginalProducer(RecordBatch.at(ByteBuffer.wrap(bytes), at))));
       at += batch.sizeInBytes();
       batch = StoredBatch.at(ByteBuffer.wrap(bytes), at);
     }
@@ -378,7 +419,10 @@ final class ObservedMirror {
       return "it is offline";
     }
     boolean follows =
-        !isPromoted() && stop().isEmpty() && cluster.observer().exists(source.partition());
+        !isPromoted()
+            && !RestoreDecisions.isBeingRestored(topic())
+            && stop().isEmpty()
+            && cluster.observer().exists(source.partition());
     List<StoredBatch> batches = batchesOn(cluster.machine(broker).disk());
     if (log.highWatermark() < log.logEndOffset()
         || (follows && log.logEndOffset() != source.endOffset())) {

@@ -143,6 +143,49 @@ enum OldBug {
           "broker.replication.role.WriteBarrier",
           "!batch.isControl() || !log.producers().hasOpenTransaction(batch.producerId())",
           "!batch.isControl()")),
+  /** Commits go on while a restore point is read. */
+  BACKUP_SKIPS_THE_HOLD(
+      scenario -> true,
+      "RestoreIsAtomic",
+      new SourceEdit("broker.backup.write.PointReader", "hold.begin();", ""),
+      new SourceEdit("broker.backup.write.PointReader", "hold.end() &&", "")),
+
+  /** A hold does not wait for the markers of earlier commits. */
+  BACKUP_OVERTAKES_MARKERS(
+      scenario -> true,
+      "RestoreIsAtomic",
+      new SourceEdit(
+          "broker.coordinator.transaction.TransactionCoordinator", "!found.isEmpty()", "false")),
+
+  /** An entry is stored before the objects that it names. */
+  BACKUP_STORES_THE_ENTRY_FIRST(
+      scenario -> true,
+      "RestoreIsAtomic",
+      new SourceEdit("broker.backup.write.DataUploads", "awaitUploads(0);", "")),
+
+  /** A copy continues behind records that its source has lost. */
+  BACKUP_IGNORES_DIVERGENCE(
+      scenario -> true,
+      "RestoreIsAtomic",
+      new SourceEdit(
+          "broker.backup.write.PartitionCopyCore", ".setLastFetchedEpoch(lastEpoch)", ""),
+      new SourceEdit("broker.backup.write.PartitionCopyCore", "target < position", "false")),
+
+  /** A point lacks records that were compacted in favor of later ones. */
+  BACKUP_IGNORES_COMPACTION(
+      scenario -> true,
+      "RestoreIsAtomic",
+      new SourceEdit("broker.backup.write.PartitionCopyCore", "highWatermark > target", "false")),
+
+  /** A copy keeps values whose tombstones it has missed. */
+  BACKUP_IGNORES_EXPIRED_TOMBSTONES(
+      scenario -> true,
+      "RestoreIsAtomic",
+      new SourceEdit(
+          "broker.backup.write.PartitionCopyCore",
+          "mayHaveMissedDeletions(current, nowMs)",
+          "false")),
+
   /** A replica votes with the altered leader that it has copied. */
   COPY_VOTES_WITH_ITS_SOURCE(
       scenario -> scenario.replication().factor() == 3 && !scenario.tiered(),
@@ -512,6 +555,8 @@ enum OldBug {
   void run(long seed) {
     if (name().startsWith("UNDELETE_")) {
       UndeleteSimulationTest.run(seed);
+    } else if (name().startsWith("BACKUP_")) {
+      BackupSimulationTest.run(seed);
     } else if (name().startsWith("LINK_")) {
       LinkSimulationTest.run(seed);
     } else {

@@ -13,6 +13,7 @@ import dev.ritsem.broker.metadata.access.AclRecord;
 import dev.ritsem.broker.metadata.access.ScramEvent.ScramCredentialRemoved;
 import dev.ritsem.broker.metadata.access.ScramEvent.ScramCredentialSet;
 import dev.ritsem.broker.metadata.access.ScramRecord;
+import dev.ritsem.broker.metadata.backup.BackupEvent;
 import dev.ritsem.broker.metadata.balance.BalanceChanged;
 import dev.ritsem.broker.metadata.balance.BalanceImage;
 import dev.ritsem.broker.metadata.broker.BrokerEvent.BrokerDemoted;
@@ -62,6 +63,7 @@ import dev.ritsem.broker.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.voter.VotersChanged;
 import dev.ritsem.testing.ProductClasses;
+import dev.ritsem.wire.calls.BackupStatus;
 import dev.ritsem.wire.calls.LinkDefinition;
 import dev.ritsem.wire.calls.LinkState;
 import dev.ritsem.wire.calls.RecordedChange;
@@ -226,6 +228,14 @@ class MetadataSerializerTest {
             new LinkEvent.AccessReleased(AccessItem.of(new QuotaEntity("u", null, null))),
             "access-released-1",
             "bf646974656dbf6571756f7461bf64757365726175ffffff"),
+        Arguments.of(
+            new BackupEvent.BackupNoted(new BackupStatus("a", 1, 2, "")),
+            "backup-noted-1",
+            "bf66737461747573bf686c6f636174696f6e61616a696e74657276616c4d730167706f696e744d73026770726f626c656d60ffff"),
+        Arguments.of(
+            new BackupEvent.BackupForgotten("a"),
+            "backup-forgotten-1",
+            "bf686c6f636174696f6e6161ff"),
         Arguments.of(new LinkEvent.LinkDeleted("a"), "link-deleted-1", "bf646e616d656161ff"),
         Arguments.of(
             new LinkEvent.MirrorCreated(new Mirror(ID, "t", ID, 1, List.of())),

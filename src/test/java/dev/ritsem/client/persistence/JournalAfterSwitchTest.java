@@ -8,17 +8,19 @@ import akka.persistence.query.Offset;
 import akka.persistence.query.typed.EventEnvelope;
 import akka.stream.javadsl.Sink;
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.client.LinkSwitch;
+import dev.ritsem.client.ClusterMove;
 import dev.ritsem.testkit.RitsemCluster;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Entities and a projection whose journal a link moves to another cluster. */
+/** Entities and a projection whose journal a link or a backup moves to another cluster. */
 @Tag("pre-merge")
 @Timeout(180)
 class JournalAfterSwitchTest {
@@ -30,8 +32,8 @@ class JournalAfterSwitchTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void entitiesAndQueriesContinue(boolean changesIds) {
+  @EnumSource
+  void entitiesAndQueriesContinue(ClusterMove move, @TempDir Path directory) {
     try (RitsemCluster old = RitsemCluster.start();
         RitsemCluster next = RitsemCluster.start()) {
       ActorTestKit before = start(old);
@@ -41,7 +43,7 @@ class JournalAfterSwitchTest {
       Offset projected = after(before, Offset.noOffset()).getLast().offset();
       diary.write("c");
 
-      LinkSwitch.run(old, next, changesIds);
+      move.run(old, next, directory);
       ActorTestKit moved = start(next);
       Diary.Instance recovered = Diary.recover(moved, "A|1");
 

@@ -3,24 +3,26 @@ package dev.ritsem.client.state;
 import static dev.ritsem.client.state.StateTestApplication.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.client.LinkSwitch;
+import dev.ritsem.client.ClusterMove;
 import dev.ritsem.testkit.RitsemCluster;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A stateful application whose topics a link moves to another cluster. */
+/** A stateful application whose topics a link or a backup moves to another cluster. */
 @Tag("pre-merge")
 @Timeout(180)
 class StateAfterSwitchTest {
   private static final int RECORDS = 300;
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void everyRecordCountsOnce(boolean changesIds) {
+  @EnumSource
+  void everyRecordCountsOnce(ClusterMove move, @TempDir Path directory) {
     try (RitsemCluster old = RitsemCluster.start();
         RitsemCluster next = RitsemCluster.start();
         StateTestApplication before = new StateTestApplication(old, 2);
@@ -31,7 +33,7 @@ class StateAfterSwitchTest {
       get(first.shutdown());
       before.send(before.in, ones());
 
-      LinkSwitch.run(old, next, changesIds);
+      move.run(old, next, directory);
       after.start();
       after.send(after.in, ones());
 

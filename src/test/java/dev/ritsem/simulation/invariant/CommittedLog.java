@@ -121,6 +121,17 @@ public final class CommittedLog {
     }
   }
 
+  /**
+   * The log when it ended at an offset, with the present time and the present reasons for deletion.
+   */
+  public CommittedLog upTo(long endOffset) {
+    CommittedLog past = new CommittedLog(partition, cleanup, horizons);
+    batches.stream().filter(batch -> batch.nextOffset() <= endOffset).forEach(past::commit);
+    decisions.values().forEach(ends -> ends.values().forEach(past::decided));
+    past.expire(latestMs);
+    return past;
+  }
+
   /** Gives up the batches from an offset on, in a log without transactions and cleanup. */
   public void truncate(long offset) {
     batches.removeIf(batch -> batch.baseOffset() >= offset);

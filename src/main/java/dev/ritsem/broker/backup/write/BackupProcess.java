@@ -32,6 +32,8 @@ public final class BackupProcess {
   /** After a partial point, the next one comes sooner. */
   private static final long RETRY_MS = 1_000;
 
+  private static final int TAKEOVER_ATTEMPTS = 10;
+
   private final BackupParts parts;
   private final BackupThreads threads;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -83,7 +85,7 @@ public final class BackupProcess {
       known.ifPresent(entry -> requireSameCluster(parts, entry, clusterId));
       long completeMs = known.map(entry -> entry.totals().lastCompleteMs()).orElse(0L);
       if (known.isPresent() && (completeMs > 0 || number == newestGeneration.get())) {
-        resume(generation).ifPresent(writers::add);
+        resume(number).ifPresent(writers::add);
       }
       if (completeMs > 0) {
         newestComplete.set(number);
@@ -94,21 +96,26 @@ public final class BackupProcess {
     return writers;
   }
 
-  private Optional<GenerationWriter> resume(BackupArchive.Generation generation) {
-    try {
-      BackupEntry last = generation.entry(generation.lastEntry());
-      GenerationWriter writer =
-          GenerationWriter.resume(parts, last, parts.archive().snapshotOf(last));
-      parts.log().accept("Generation %s: resumed".formatted(generation.number()));
-      return Optional.of(writer);
-    } catch (DamagedObject e) {
-      parts
-          .log()
-          .accept(
-              "Generation %s cannot be continued: %s"
-                  .formatted(generation.number(), e.getMessage()));
-      return Optional.empty();
+  /** The earlier writer may take the next number first, but it waits between its entries. */
+  private Optional<GenerationWriter> resume(int number) {
+    for (int attempt = 1; attempt <= TAKEOVER_ATTEMPTS; attempt++) {
+      BackupArchive.Generation generation = parts.archive().generation(number);
+      try {
+        BackupEntry last = generation.entry(generation.lastEntry());
+        Optional<GenerationWriter> writer =
+            GenerationWriter.resume(parts, last, parts.archive().snapshotOf(last));
+        if (writer.isPresent()) {
+          parts.log().accept("Generation %s: resumed".formatted(number));
+          return writer;
+        }
+      } catch (DamagedObject e) {
+        parts
+            .log()
+            .accept("Generation %s cannot be continued: %s".formatted(number, e.getMessage()));
+        return Optional.empty();
+      }
     }
+    throw parts.fenced();
   }
 
   static void requireSameCluster(BackupParts parts, BackupEntry entry, String clusterId) {

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -60,28 +61,31 @@ final class GenerationWriter {
   static GenerationWriter begin(BackupParts parts, String clusterId, int generation) {
     Totals none = new Totals(parts.threads().nowMs(), 0, 0, 0, 0);
     return resume(
-        parts,
-        new BackupEntry(
-            BackupEntry.FORMAT,
-            clusterId,
-            generation,
-            0,
-            "",
-            0,
-            Kind.CHECKPOINT,
-            false,
-            List.of(),
-            none,
-            new Stored("", 0),
-            List.of()),
-        ClusterSnapshot.EMPTY);
+            parts,
+            new BackupEntry(
+                BackupEntry.FORMAT,
+                clusterId,
+                generation,
+                0,
+                "",
+                0,
+                Kind.CHECKPOINT,
+                false,
+                List.of(),
+                none,
+                new Stored("", 0),
+                List.of()),
+            ClusterSnapshot.EMPTY)
+        .orElseThrow(parts::fenced);
   }
 
-  /** Continues a generation, and fences its earlier writer. */
-  static GenerationWriter resume(BackupParts parts, BackupEntry last, ClusterSnapshot snapshot) {
+  /** Continues a generation, and fences its earlier writer; empty if that was faster. */
+  static Optional<GenerationWriter> resume(
+      BackupParts parts, BackupEntry last, ClusterSnapshot snapshot) {
     GenerationWriter writer = new GenerationWriter(parts, last, snapshot);
-    writer.store(Kind.CHECKPOINT, last.timeMs(), false, List.of(), snapshot);
-    return writer;
+    return writer.tryStore(Kind.CHECKPOINT, last.timeMs(), false, List.of(), snapshot)
+        ? Optional.of(writer)
+        : Optional.empty();
   }
 
   BackupEntry last() {
@@ -195,8 +199,15 @@ final class GenerationWriter {
     return all;
   }
 
-  /** The entry comes last, so a crash leaves at most objects that nothing names. */
   private void store(
+      Kind kind, long readAtMs, boolean isAtomic, List<String> problems, ClusterSnapshot next) {
+    if (!tryStore(kind, readAtMs, isAtomic, problems, next)) {
+      throw parts.fenced();
+    }
+  }
+
+  /** The entry comes last, so a crash leaves at most objects that nothing names. */
+  private boolean tryStore(
       Kind kind, long readAtMs, boolean isAtomic, List<String> problems, ClusterSnapshot next) {
     List<DataObject> data = uploads.finish();
     String name = BackupArchive.SNAPSHOTS + nextName();
@@ -218,11 +229,12 @@ final class GenerationWriter {
             stored,
             data);
     if (!parts.persistently(() -> parts.archive().create(entry))) {
-      throw parts.fenced();
+      return false;
     }
     last = entry;
     snapshot = next;
     storedAtMs = parts.threads().elapsedMs();
+    return true;
   }
 
   private Totals totals(long completeMs, Stored stored, List<DataObject> data) {

@@ -1,0 +1,135 @@
+package dev.ritsem.tool.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.broker.backup.RunningBackup;
+import dev.ritsem.broker.backup.write.BackupOptions;
+import dev.ritsem.testing.Patience;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The life of a backup process, and what happens to its objects. */
+@Tag("pre-merge")
+class BackupProcessTest extends BackedUpNodes {
+  @Test
+  void aSecondProcessContinuesWhereTheFirstIsFenced() throws Exception {
+    write(source, "first");
+    try (RunningBackup first = backUp()) {
+      first.nextPoint();
+      try (RunningBackup second = backUp()) {
+        assertThat(first.end())
+            .failsWithin(Duration.ofSeconds(30))
+            .withThrowableThat()
+            .withMessageContaining("another backup process");
+        write(source, "second");
+        second.nextPoint();
+      }
+    }
+    assertThat(objects("data")).hasSize(2);
+  }
+
+  @Test
+  void anotherClusterMayNotUseTheLocation() {
+    takePoint();
+
+    assertThatThrownBy(() -> new RunningBackup(target.bootstrapServers(), store).close())
+        .hasMessageContaining("a location of its own");
+  }
+
+  @Test
+  void generationsExpireOnceALaterOneReachesBackFarEnough() throws Exception {
+    write(source, "kept");
+    Duration soon = Duration.ofMillis(300);
+    try (RunningBackup backup =
+        new RunningBackup(
+            source.bootstrapServers(),
+            store,
+            new BackupOptions(Duration.ofMillis(50), soon, soon, false, soon))) {
+      Patience.awaitAsserted(
+          () -> assertThat(backup.log()).contains("Generation 1: expired and deleted"));
+    }
+
+    assertThat(backup("list").out()).contains("complete", "whole").doesNotContainPattern("(?m)^1 ");
+    assertThat(restore(target, "--yes").err()).contains("Restored");
+    assertThat(read(target)).containsExactly("0=kept");
+  }
+
+  @Test
+  void healthShowsTheLastPointUntilTheBackupIsForgotten() {
+    takePoint();
+
+    assertThat(ToolRun.at(source.bootstrapServers(), "", "health").out())
+        .contains("The last complete restore point in " + store);
+    assertThat(
+            ToolRun.of(
+                    "backup",
+                    "forget",
+                    store.toString(),
+                    "--bootstrap-server",
+                    source.bootstrapServers())
+                .out())
+        .contains("no longer monitors");
+    assertThat(ToolRun.at(source.bootstrapServers(), "", "health").out())
+        .doesNotContain("restore point");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"data, true", "data, false", "entries, true", "entries, false"})
+  void aMissingOrCutObjectFailsEveryPointThatNeedsIt(String folder, boolean isMissing)
+      throws Exception {
+    write(source, "first");
+    takePoint();
+    // The first entry begins the generation, and the second has its records.
+    Path object = objects(folder).get(folder.equals("data") ? 0 : 1);
+    if (isMissing) {
+      Files.delete(object);
+    } else {
+      Files.write(object, Arrays.copyOf(Files.readAllBytes(object), 40));
+    }
+
+    assertThat(backup("verify").err())
+        .contains(
+            object.getFileName().toString(),
+            "orders-0 (offsets 0)",
+            "no earlier restore point is intact");
+  }
+
+  @Test
+  void aDamagedLastEntryIsNeitherSkippedSilentlyNorContinued() throws Exception {
+    write(source, "first");
+    takePoint();
+    Files.write(objects("entries").getLast(), new byte[] {1});
+
+    assertThat(backup("list").err()).contains("Warning");
+    String error = restore(target, "--yes").err();
+    assertThat(error).contains("may be the wanted restore point");
+    assertThat(
+            restore(target, "--at", error.replaceAll("(?s).*--at (\\S+Z).*", "$1"), "--yes").err())
+        .contains("Restored");
+
+    try (RunningBackup backup = backUp()) {
+      backup.nextPoint();
+      assertThat(backup.log()).contains("Generation 2: beginning a full copy");
+    }
+    assertThat(backup("verify").out()).contains("is intact");
+  }
+
+  @Test
+  void aWholeClusterNeedsAnEmptyOne() {
+    takePoint();
+    topics(target, "--create", "--topic", "other");
+
+    assertThat(restore(target, "--yes").err()).contains("the cluster has topics, such as other");
+    assertThat(restore(target, "--at", "2020-01-01T00:00Z").err())
+        .contains("no complete restore point at or before");
+    assertThat(restore(target, "--at", "2020-01-01T00:00").err())
+        .contains("is not a time with a zone");
+  }
+}

@@ -76,6 +76,10 @@ final class Backups extends MirrorChecks {
   private static final int ONE_IN_EVENTFUL = 40;
   private static final Duration NEVER = Duration.ofDays(1);
 
+  /** The checker of the tier knows only the clients' topic. */
+  private static final Map<String, String> UNTIERED =
+      Map.of("remote.storage.enable", "", "local.retention.ms", "", "local.retention.bytes", "");
+
   /** What the backups must have met. */
   enum Mechanism {
     ATOMIC_POINT,
@@ -105,6 +109,9 @@ final class Backups extends MirrorChecks {
   private @Nullable Run restore;
   private boolean isRestoreOver;
   private int writers;
+
+  /** Like all clients, the backup ends before an {@link AlteredRecord}, which none can notice. */
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
 
   /** A program on a broker's machine. */
   private record Run(Machine machine, int life, CompletableFuture<?> end) {
@@ -193,7 +200,7 @@ final class Backups extends MirrorChecks {
     long nowMs = cluster().scheduler().nowMs();
     objects.refuseOpen(nowMs < awayUntilMs);
     processes.removeIf(one -> !one.isAlive());
-    if (processes.isEmpty() || isTimeForEvent()) {
+    if (!over.isDone() && (processes.isEmpty() || isTimeForEvent())) {
       start("a backup process", this::backUp).ifPresent(processes::add);
     }
     if (isTimeForEvent()) {
@@ -282,10 +289,12 @@ final class Backups extends MirrorChecks {
             expires ? often : NEVER,
             /* beginsFull= */ cluster().random().nextInt(8) == 0,
             Duration.ofSeconds(1));
-    threads.join(
+    CompletableFuture<Void> end =
         new BackupProcess(
                 new BackupParts(client, archive(), threads, options, "w" + ++writers, this::noted))
-            .start());
+            .start();
+    Callbacks.onSuccess(over, () -> end.complete(null));
+    threads.join(end);
   }
 
   private void noted(String line) {
@@ -303,7 +312,7 @@ final class Backups extends MirrorChecks {
           @Override
           public void stored(String name) {
             Matcher entry = ENTRY.matcher(name);
-            if (entry.matches()) {
+            if (entry.matches() && !over.isDone()) {
               check(Integer.parseInt(entry.group(1)), Long.parseLong(entry.group(2)));
             }
           }
@@ -362,7 +371,7 @@ final class Backups extends MirrorChecks {
     }
     RestoreOptions options =
         new RestoreOptions(
-            Set.of(ClusterScenario.TOPIC), PREFIX + ClusterScenario.TOPIC, Map.of(), 3, Set.of());
+            Set.of(ClusterScenario.TOPIC), PREFIX + ClusterScenario.TOPIC, UNTIERED, 3, Set.of());
     try {
       PointContent content = PointContent.of(archive(), threads, restored);
       if (content.only(options.topics()).snapshot().topics().isEmpty()
@@ -395,11 +404,16 @@ final class Backups extends MirrorChecks {
     if (!expires && !isRestoreOver) {
       return "the restore has not ended";
     }
-    return Stream.concat(
-            Stream.ofNullable(lackOfLastPoint()),
-            presentMirrors().stream().flatMap(mirror -> Stream.ofNullable(obstacleOf(mirror))))
-        .findFirst()
-        .orElse(null);
+    String obstacle =
+        Stream.concat(
+                Stream.ofNullable(lackOfLastPoint()),
+                presentMirrors().stream().flatMap(mirror -> Stream.ofNullable(obstacleOf(mirror))))
+            .findFirst()
+            .orElse(null);
+    if (obstacle == null) {
+      over.complete(null);
+    }
+    return obstacle;
   }
 
   private @Nullable String lackOfLastPoint() {

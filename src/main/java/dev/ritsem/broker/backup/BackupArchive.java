@@ -142,13 +142,13 @@ public final class BackupArchive implements AutoCloseable {
         throw new DamagedObject(name, "is missing");
       }
       BackupEntry found = decode(name, size, BackupEntry.class);
-      if (found.format() != BackupEntry.FORMAT) {
+      if (found.format() > BackupEntry.FORMAT) {
         throw new BackupException(
             "%s has format %s, which needs a newer release of Ritsem"
                 .formatted(name, found.format()));
       }
       if (found.generation() != number || found.number() != entry) {
-        throw new DamagedObject(name, "has the content of another entry");
+        throw new DamagedObject(name, "has the content of another object");
       }
       return found;
     }

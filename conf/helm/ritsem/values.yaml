@@ -47,3 +47,21 @@ updateStrategy: RollingUpdate
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []
+
+# A continuous backup, in a pod of its own. See docs/guides/operate/backup-and-restore.md.
+backup:
+  # s3://BUCKET/PREFIX, or /backup with claimName. Empty for no backup.
+  to: ""
+  # An existing PersistentVolumeClaim, which is mounted at /backup.
+  claimName: ""
+  # Required with tlsSecret: a Secret with client.properties and the files that it names, mounted at /etc/ritsem/backup.
+  secret: ""
+  # More options, for example [--keep, 30d, --storage-config, /etc/ritsem/backup/storage.properties].
+  options: []
+  # For example AWS_REGION, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY with secretKeyRef.
+  env: []
+  # For an IAM role.
+  serviceAccountName: ""
+  resources:
+    requests: {cpu: 250m, memory: 512Mi}
+    limits: {memory: 1Gi}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands of the guides for a deleted topic and for a standby site, in the order of the
+ * The commands of the guides for a deleted topic, a backup and a standby site, in the order of the
  * documents.
  */
 @Tag("nightly")
@@ -44,6 +45,28 @@ class DisasterGuidesIT {
     follow(guide, "## 2. Find the topic", "### If the name is in use");
 
     assertThat(values(node)).containsExactly("1", "2", "3");
+  }
+
+  @Test
+  void aTopicAndAClusterAreRestored() throws IOException {
+    RealNode node = start("node");
+    RealNode fresh = start("fresh");
+    Path store = Files.createDirectory(directory.resolve("backup"));
+    variables =
+        "export RITSEM_BOOTSTRAP_SERVERS=%s; BACKUP=%s NEW=%s;"
+            .formatted(node.bootstrap(), store, fresh.bootstrap());
+    String guide = GuideShell.page("operate/backup-and-restore");
+    run("ritsem topics --create --topic orders && seq 3 | ritsem produce --topic orders");
+
+    try (BackupProgram backup = new BackupProgram(node, store.toString(), "--interval", "1s")) {
+      variables += "TIME=%s;".formatted(backup.nextPoint());
+      run("echo bad | ritsem produce --topic orders");
+      backup.nextPoint();
+      follow(guide, "## 2. Check it", "### Old records");
+    }
+
+    assertThat(values(fresh)).containsExactly("1", "2", "3");
+    assertThat(Clients.readAll(node, new TopicPartition("orders-before", 0))).hasSize(3);
   }
 
   @Test

@@ -1,16 +1,12 @@
 package dev.ritsem.multijvm.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.ritsem.multijvm.Deadline;
 import dev.ritsem.multijvm.GuideShell;
 import dev.ritsem.multijvm.PortRow;
-import dev.ritsem.node.ClusterContents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -78,35 +74,6 @@ class OperationsGuideIT {
             "the replicas are " + pattern,
             () -> line.matcher(run("ritsem topics --describe --topic rides")).find(),
             () -> run("ritsem topics --describe --topic rides"));
-  }
-
-  @Test
-  void aRestoreReturnsTheClusterToTheTimeOfTheBackup() throws Exception {
-    createCluster(
-        "--set super.users=User:ANONYMOUS --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-    run("echo correct-horse | ritsem users add alice");
-    run("ritsem acls allow --user alice --read rides");
-    run("ritsem quotas set --client-id loader --produce 5M");
-    List<String> backedUp = contents();
-    assertThat(String.join("\n", backedUp))
-        .contains("records rides-", "group billing", "user alice", "acl ", "loader");
-    String guide = GuideShell.page("operate/backup-and-restore");
-    int restore = guide.indexOf("## 4. Restore");
-
-    runAll(guide.substring(0, restore));
-    run("ritsem topics --delete --topic rides");
-    run("echo lost | ritsem produce --topic later");
-    runAll(guide.substring(restore));
-
-    assertThat(contents()).containsExactlyElementsOf(backedUp);
-    run("echo 4 | ritsem produce --topic rides");
-    assertThat(
-            run("ritsem consume --topic rides --group billing --from-beginning --max-messages 1"))
-        .isEqualTo("4\n");
-  }
-
-  private List<String> contents() throws Exception {
-    return ClusterContents.of("localhost:" + port);
   }
 
   private void createCluster(String options) throws IOException {

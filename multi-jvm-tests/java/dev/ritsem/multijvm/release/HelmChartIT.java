@@ -122,4 +122,31 @@ class HelmChartIT {
     assertThatThrownBy(() -> HelmChart.render("--set=replicas=1"))
         .hasMessageContaining("voters must be between 1 and replicas");
   }
+
+  @Test
+  void aBackupRunsInAPodThatNoServiceSelects() {
+    HelmChart chart =
+        HelmChart.render(
+            "--set=backup.to=s3://bucket/prod",
+            "--set=backup.secret=backup",
+            "--set=backup.options={--keep,30d}");
+    JsonNode pod = chart.resource("Deployment", "ritsem-backup").at("/spec/template");
+
+    assertThat(pod.at("/metadata/labels"))
+        .isNotEqualTo(chart.resource("Service", "ritsem").at("/spec/selector"));
+    assertThat(pod.at("/spec/containers/0/command"))
+        .map(JsonNode::asText)
+        .containsExactly(
+            "ritsem",
+            "backup",
+            "run",
+            "--to=s3://bucket/prod",
+            "--bootstrap-server=ritsem-0.ritsem-nodes.data.svc:9092,ritsem-1.ritsem-nodes.data.svc:9092,ritsem-2.ritsem-nodes.data.svc:9092",
+            "--command-config=/etc/ritsem/backup/client.properties",
+            "--keep",
+            "30d");
+    assertThatThrownBy(
+            () -> HelmChart.render("--set=backup.to=/backup", "--set=backup.secret=backup"))
+        .hasMessageContaining("backup.claimName");
+  }
 }

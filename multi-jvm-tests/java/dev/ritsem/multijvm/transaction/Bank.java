@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.Clients;
+import dev.ritsem.multijvm.Deadline;
 import dev.ritsem.multijvm.Reachable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -12,10 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Transfers between accounts: an order is one record, and its result are two, a debit and a credit,
@@ -29,6 +38,7 @@ final class Bank {
   private final Reachable nodes;
   private final TransactionalTopic orders;
   private final TransactionalTopic entries;
+  private final TransactionalTopic credits;
   private final CommittedWork work;
   private final Random random;
   private int ordered;
@@ -56,16 +66,96 @@ final class Bank {
     }
   }
 
-  private Bank(Reachable nodes, String name, int partitions, long seed) {
+  private Bank(Reachable nodes, String name, int partitions, long seed, boolean splitsEntries) {
     this.nodes = nodes;
     this.orders = TransactionalTopic.createReplicated(nodes, name + "-orders", partitions);
     this.entries = TransactionalTopic.createReplicated(nodes, name + "-entries", partitions);
+    this.credits =
+        splitsEntries
+            ? TransactionalTopic.createReplicated(nodes, name + "-credits", partitions)
+            : entries;
     this.work = new CommittedWork(nodes, name, orders);
     this.random = new Random(seed);
   }
 
   static Bank open(Reachable nodes, String name, int partitions, long seed) {
-    return new Bank(nodes, name, partitions, seed);
+    return new Bank(nodes, name, partitions, seed, /* splitsEntries= */ false);
+  }
+
+  /** One that books its credits in a topic of their own. */
+  static Bank openWithTwoLedgers(Reachable nodes, String name, int partitions, long seed) {
+    return new Bank(nodes, name, partitions, seed, /* splitsEntries= */ true);
+  }
+
+  /**
+   * A restored cluster has a beginning of each partition, and has booked exactly the orders before
+   * its group's offsets.
+   *
+   * @return how many those are
+   */
+  int auditRestored(Reachable restored, Map<TopicPartition, List<String>> originals) {
+    Map<TopicPartition, OffsetAndMetadata> offsets;
+    try (Admin admin = Clients.admin(restored)) {
+      offsets =
+          Clients.answer(
+              admin.listConsumerGroupOffsets(work.group()).partitionsToOffsetAndMetadata());
+    }
+    Map<String, Integer> wanted = new HashMap<>();
+    Map<String, Integer> booked = new HashMap<>();
+    records(restored)
+        .forEach((partition, records) -> {
+          assertThat(Clients.at(partition, originals).subList(0, records.size()))
+              .as("%s", partition)
+              .isEqualTo(records);
+          for (String record : records) {
+            String[] offsetAndText = record.split("=", 2);
+            if (!partition.topic().equals(orders.name())) {
+              booked.merge(offsetAndText[1], 1, Integer::sum);
+            } else if (Long.parseLong(offsetAndText[0])
+                < offsets.getOrDefault(partition, new OffsetAndMetadata(0)).offset()) {
+              Order order = Order.parse(offsetAndText[1].getBytes(UTF_8));
+              wanted.put(order.debit(), 1);
+              wanted.put(order.credit(), 1);
+            }
+          }
+        });
+    assertThat(differences(wanted, booked))
+        .as("entries that do not match the offsets %s", offsets)
+        .isEmpty();
+    return wanted.size() / 2;
+  }
+
+  /** The committed records of all its partitions in a cluster, each with its offset. */
+  Map<TopicPartition, List<String>> records(Reachable cluster) {
+    Map<TopicPartition, List<String>> all = new HashMap<>();
+    Stream.of(orders, entries, credits)
+        .flatMap(topic -> topic.partitions().stream())
+        .forEach(partition -> all.put(partition, new ArrayList<>()));
+    try (KafkaConsumer<byte[], byte[]> consumer =
+            Clients.consumer(
+                cluster, Map.of("isolation.level", "read_committed", "fetch.max.wait.ms", 20));
+        Admin admin = Clients.admin(cluster)) {
+      consumer.assign(all.keySet());
+      consumer.seekToBeginning(all.keySet());
+      var ends =
+          Clients.answer(
+              admin
+                  .listOffsets(
+                      all.keySet().stream()
+                          .collect(Collectors.toMap(one -> one, one -> OffsetSpec.latest())))
+                  .all());
+      Deadline deadline = Deadline.in(Duration.ofMinutes(1));
+      while (ends.entrySet().stream()
+          .anyMatch(end -> consumer.position(end.getKey()) < end.getValue().offset())) {
+        assertThat(deadline.isOver()).as("a transaction stays open").isFalse();
+        consumer
+            .poll(Duration.ofMillis(20))
+            .forEach(record ->
+                Clients.at(new TopicPartition(record.topic(), record.partition()), all)
+                    .add(record.offset() + "=" + new String(record.value(), UTF_8)));
+      }
+    }
+    return all;
   }
 
   CommittedWork work() {
@@ -112,7 +202,7 @@ final class Bank {
     int partitions = entries.partitions().size();
     return List.of(
         entries.record(order.from() % partitions, order.debit()),
-        entries.record(order.to() % partitions, order.credit()));
+        credits.record(order.to() % partitions, order.credit()));
   }
 
   /** Every order was carried out once, by one debit and one credit, and nothing else was booked. */

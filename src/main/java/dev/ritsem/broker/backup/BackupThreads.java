@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.NetworkException;
 
 /**
  * How backups and restores wait. They are plain blocking code in a process of their own.
@@ -72,9 +73,11 @@ public record BackupThreads(ClockAndRandomness sources, Executor pool, BlockingW
     try {
       return result.join();
     } catch (CompletionException e) {
-      throw CompletionCause.of(e) instanceof KafkaException known
-          ? known
-          : new KafkaException(CompletionCause.messageOf(e), e);
+      throw switch (CompletionCause.of(e)) {
+        case KafkaException known -> known;
+        case RuntimeException other -> new KafkaException(CompletionCause.messageOf(other), e);
+        default -> new NetworkException(CompletionCause.messageOf(e), e);
+      };
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.bench;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.testkit.internal.Relay;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -18,7 +19,7 @@ import java.util.Map;
  */
 public final class Bench {
   private static final String USAGE =
-      "scenarios: produce consume e2e small rawproduce startup failover wide undelete link nodes topics heap groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
+      "scenarios: produce consume e2e small rawproduce startup failover wide undelete link backup nodes topics heap groups commits transactions share tiers http schemas aggregate standby warm machine | ready | relay ROUND_TRIP_MS FROM:TO ... | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
   private static final int READY_LIMIT_S = 60;
 
   private Bench() {}
@@ -104,6 +105,7 @@ public final class Bench {
       case "failover" -> FailoverScenario.run(parameters, measurement);
       case "wide" -> WideTopicScenario.run(parameters, measurement);
       case "undelete" -> UndeleteScenario.run(parameters, measurement);
+      case "backup" -> BackupScenario.run(parameters, measurement);
       case "link" -> LinkScenario.run(parameters, measurement);
       case "nodes" -> ManyNodesScenario.run(parameters, measurement);
       case "topics" -> ManyTopicsScenario.run(parameters, measurement);

@@ -18,6 +18,7 @@ import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.record.BatchIterator;
 import dev.ritsem.wire.record.RecordBatch;
 import dev.ritsem.wire.routing.ClusterClient;
+import dev.ritsem.wire.routing.Responses;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -108,8 +109,8 @@ final class BatchSender {
             .threads()
             .await(
                 PartitionOffsets.list(
-                    target.cluster().brokers(), leaders, PartitionOffsets.Kind.HIGH_WATERMARK))
-            .all();
+                        target.cluster().brokers(), leaders, PartitionOffsets.Kind.HIGH_WATERMARK)
+                    .thenApply(Responses::all));
     return partitions.stream()
         .collect(
             Collectors.toMap(

@@ -451,16 +451,15 @@ final class Backups extends MirrorChecks {
           contentOf(Objects.requireNonNull(restored)).only(Set.of(ClusterScenario.TOPIC));
       TopicPartition name = mirror.source().partition().topicPartition();
       Range range = content.snapshot().topics().getFirst().partitions().get(name.partition());
-      mirror.checkRestored(
+      reached.add(Mechanism.RESTORED);
+return mirror.differenceFrom(
           Objects.requireNonNull(SavedBatches.of(content).get(name)).stream()
               .map(StoredBatch::of)
               .toList(),
           range.startOffset(),
           range.endOffset());
-      reached.add(Mechanism.RESTORED);
     } catch (DamagedPoint e) {
       // It was damaged after the restore, whose batches the mirror's checker has compared.
-    }
-    return null;
-  }
+return null;
+} }
 }

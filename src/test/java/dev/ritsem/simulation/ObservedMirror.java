@@ -155,29 +155,22 @@ final class ObservedMirror {
     lost.stream().filter(batch -> !lostAtSource.contains(batch)).forEach(lostAtSource::add);
   }
 
-  /**
-   * After a restore, each replica has exactly these batches, apart from compaction and retention.
-   */
-  void checkRestored(List<StoredBatch> saved, long startOffset, long endOffset) {
+  /** A replica that has not exactly the restored batches, apart from compaction and retention. */
+  @Nullable String differenceFrom(List<StoredBatch> saved, long startOffset, long endOffset) {
     for (BrokerId broker : registration().replicas()) {
       LogView log = logOn(broker).orElseThrow();
-      List<StoredBatch> copied =
-          batchesOn(cluster.machine(broker).disk()).stream()
-              .filter(batch -> !isOwn(batch))
-              .toList();
-      require(
-          log.logEndOffset() >= endOffset
-              && log.logStartOffset() >= startOffset
-              && copied.stream().allMatch(batch -> batch.nextOffset() <= endOffset)
-              && (source.isCompacted()
-                  || cluster.scenario().tiered()
-                  || saved.stream()
-                      .allMatch(batch ->
-                          batch.nextOffset() <= log.logStartOffset() || copied.contains(batch))),
-          "RestoreIsAtomic",
-          "broker %s has offsets %d to %d, and the point %d to %d"
-              .formatted(broker, log.logStartOffset(), log.logEndOffset(), startOffset, endOffset));
+      List<StoredBatch> copied = batchesOn(cluster.machine(broker).disk()).stream().filter(batch -> !isOwn(batch)).toList();
+      boolean hasAll =
+          source.isCompacted() || saved.stream().allMatch(batch -> batch.nextOffset() <= log.logStartOffset() || copied.contains(batch));
+      if (!hasAll
+          || log.logEndOffset() < endOffset
+          || log.logStartOffset() < startOffset
+          || copied.stream().anyMatch(batch -> batch.nextOffset() > endOffset)) {
+        return "RestoreIsAtomic: %s on broker %s has %d batches from offset %d to %d, and the point %d from %d to %d"
+            .formatted(id.topicPartition(), broker, copied.size(), log.logStartOffset(), log.logEndOffset(), saved.size(), startOffset, endOffset);
+      }
     }
+    return null;
   }
 
   void checkSourceEndsAt(long offset) {

@@ -99,6 +99,7 @@ class ConcurrencyRules {
           "client/internal/RestartingControl",
           "client/internal/group/TransactionHold",
           "broker/coordinator/group/GroupMetrics",
+          "broker/coordinator/transaction/CommitGate",
           "broker/coordinator/share/ShareCoordinatorMetrics",
           "broker/liveness/BrokerSession",
           "node/internal/cluster/EmptyVoters",

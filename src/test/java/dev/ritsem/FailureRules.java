@@ -85,7 +85,12 @@ class FailureRules {
                                 && call.getTarget().getRawParameterTypes().isEmpty())))
         .as("classes that read only names of the node, an operator or a tool's user")
         .containsOnly(
-            "AwsRole", "BodySchemas", "ImageFormat", "ReplicaEventSerializer", "SubjectDocument");
+            "AwsRole",
+            "BackupArchive",
+            "BodySchemas",
+            "ImageFormat",
+            "ReplicaEventSerializer",
+            "SubjectDocument");
   }
 
   /** An exception would end the repetition without a word. */

@@ -76,8 +76,7 @@ class BankRestoresIT {
                 empty.bootstrapServers(),
                 "--yes");
         assertThat(restore.exitCode()).as("%s", restore).isZero();
-        assertThat(restore.out())
-            .contains("Restore point " + point, "Every transaction is restored whole");
+        assertThat(restore.out()).contains("Restore point " + point, "every transaction whole");
         transfers.add(bank.auditRestored(empty::bootstrapServers, originals));
       }
     }

@@ -141,6 +141,12 @@ public final class FailingDisk {
     }
 
     @Override
+    public boolean renameIfAbsent(Path from, Path to) throws IOException {
+      checkTakes(from);
+      return disk.renameIfAbsent(from, to);
+    }
+
+    @Override
     public void delete(Path path) throws IOException {
       checkTakes(path);
       disk.delete(path);

@@ -452,7 +452,7 @@ final class Backups extends MirrorChecks {
       TopicPartition name = mirror.source().partition().topicPartition();
       Range range = content.snapshot().topics().getFirst().partitions().get(name.partition());
       reached.add(Mechanism.RESTORED);
-return mirror.differenceFrom(
+      return mirror.differenceFrom(
           Objects.requireNonNull(SavedBatches.of(content).get(name)).stream()
               .map(StoredBatch::of)
               .toList(),
@@ -460,6 +460,7 @@ return mirror.differenceFrom(
           range.endOffset());
     } catch (DamagedPoint e) {
       // It was damaged after the restore, whose batches the mirror's checker has compared.
-return null;
-} }
+      return null;
+    }
+  }
 }

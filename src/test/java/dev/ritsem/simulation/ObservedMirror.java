@@ -159,15 +159,29 @@ final class ObservedMirror {
   @Nullable String differenceFrom(List<StoredBatch> saved, long startOffset, long endOffset) {
     for (BrokerId broker : registration().replicas()) {
       LogView log = logOn(broker).orElseThrow();
-      List<StoredBatch> copied = batchesOn(cluster.machine(broker).disk()).stream().filter(batch -> !isOwn(batch)).toList();
+      List<StoredBatch> copied =
+          batchesOn(cluster.machine(broker).disk()).stream()
+              .filter(batch -> !isOwn(batch))
+              .toList();
       boolean hasAll =
-          source.isCompacted() || saved.stream().allMatch(batch -> batch.nextOffset() <= log.logStartOffset() || copied.contains(batch));
+          source.isCompacted()
+              || saved.stream()
+                  .allMatch(batch ->
+                      batch.nextOffset() <= log.logStartOffset() || copied.contains(batch));
       if (!hasAll
           || log.logEndOffset() < endOffset
           || log.logStartOffset() < startOffset
           || copied.stream().anyMatch(batch -> batch.nextOffset() > endOffset)) {
         return "RestoreIsAtomic: %s on broker %s has %d batches from offset %d to %d, and the point %d from %d to %d"
-            .formatted(id.topicPartition(), broker, copied.size(), log.logStartOffset(), log.logEndOffset(), saved.size(), startOffset, endOffset);
+            .formatted(
+                id.topicPartition(),
+                broker,
+                copied.size(),
+                log.logStartOffset(),
+                log.logEndOffset(),
+                saved.size(),
+                startOffset,
+                endOffset);
       }
     }
     return null;

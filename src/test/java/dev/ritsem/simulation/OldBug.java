@@ -148,7 +148,7 @@ enum OldBug {
       scenario -> true,
       "RestoreIsAtomic",
       new SourceEdit("broker.backup.write.PointReader", "hold.begin();", ""),
-      new SourceEdit("broker.backup.write.PointReader", "hold.end() &&", "")),
+      new SourceEdit("broker.backup.write.PointReader", "hold.end(topics) &&", "")),
 
   /** A hold does not wait for the markers of earlier commits. */
   BACKUP_OVERTAKES_MARKERS(

@@ -2,6 +2,7 @@ package dev.ritsem.broker.backup;
 
 import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.concurrent.CompletionCause;
+import dev.ritsem.base.concurrent.IdleThreads;
 import dev.ritsem.base.time.ClockAndRandomness;
 import dev.ritsem.base.time.SystemClock;
 import java.security.SecureRandom;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -32,12 +32,14 @@ public record BackupThreads(ClockAndRandomness sources, Executor pool, BlockingW
   /** Longer than the timeout of any request. */
   private static final Duration RESPONSE_LIMIT = Duration.ofMinutes(2);
 
+  /** More than three generations, their uploads and a verification need. */
+  private static final int THREADS = 64;
+
   /** Real time and threads. */
   public static BackupThreads ofProcess() {
     return new BackupThreads(
         ClockAndRandomness.of(SystemClock.INSTANCE, new SecureRandom()),
-        Executors.newCachedThreadPool(
-            Thread.ofPlatform().name("ritsem-backup-", 1).daemon().factory()),
+        IdleThreads.of("ritsem-backup", THREADS),
         BlockingWaits.BLOCKING);
   }
 

@@ -16,9 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -54,13 +55,13 @@ public record CopiedOffsets(
   private static final int GROUPS_PER_REQUEST_MAX = 100;
   private static final int PARTITIONS_PER_COMMIT_MAX = 1_000;
 
-  /** An empty one, to be filled. */
+  /** An empty one, which any thread may fill. */
   public CopiedOffsets() {
-    this(new TreeMap<>(), new TreeSet<>());
+    this(new ConcurrentSkipListMap<>(), new ConcurrentSkipListSet<>());
   }
 
   public void put(String group, TopicPartition partition, OffsetAndMetadata offset) {
-    byGroup.computeIfAbsent(group, first -> new TreeMap<>()).put(partition, offset);
+    byGroup.computeIfAbsent(group, first -> new ConcurrentSkipListMap<>()).put(partition, offset);
   }
 
   /**
@@ -169,7 +170,7 @@ public record CopiedOffsets(
     private final Predicate<TopicPartition> isWanted;
     private final boolean requireStable;
     private final CopiedOffsets found = new CopiedOffsets();
-    private final Set<String> unstable = new TreeSet<>();
+    private final Set<String> unstable = new ConcurrentSkipListSet<>();
 
     /**
      * @param requireStable leaves out the partitions for which a transaction has an offset
@@ -196,17 +197,14 @@ public record CopiedOffsets(
           .anyMatch(partition -> metadata.brokers().find(partition.leaderId()) == null);
     }
 
-    /** Asks one coordinator after the other. Fails unless it can read all groups. */
+    /** Asks all coordinators at once. Fails unless it can read all groups. */
     public CompletionStage<CopiedOffsets> run(Executor thread) {
       return cluster
-          .atAll(broker -> new ClusterQueries(cluster).groupsAt(broker, Set.of(), Set.of()))
-          .thenComposeAsync(
-              listed ->
-                  InTurn.each(
-                      List.copyOf(new TreeMap<>(listed).entrySet()),
-                      one -> read(new BrokerId(one.getKey()), one.getValue(), thread),
-                      thread),
-              thread)
+          .atAll(broker ->
+              new ClusterQueries(cluster)
+                  .groupsAt(broker, Set.of(), Set.of())
+                  .thenComposeAsync(listed -> read(broker, listed, thread), thread)
+                  .thenApply(done -> broker))
           .thenApply(done -> found);
     }
 
@@ -215,13 +213,34 @@ public record CopiedOffsets(
       return unstable.size();
     }
 
+    /**
+     * A coordinator limits the size of a response, so the groups that it has left out come singly.
+     */
+    private CompletionStage<Void> readOffsets(
+        BrokerId coordinator, List<String> groups, Executor thread) {
+      return fetch(coordinator, groups)
+          .thenComposeAsync(
+              response -> {
+                List<String> again = new ArrayList<>();
+                for (OffsetFetchResponseGroup group : response.groups()) {
+                  if (groups.size() > 1
+                      && group.errorCode() == ErrorCode.COORDINATOR_NOT_AVAILABLE.code()) {
+                    again.add(group.groupId());
+                  } else {
+                    add(group);
+                  }
+                }
+                return InTurn.each(
+                    again, one -> readOffsets(coordinator, List.of(one), thread), thread);
+              },
+              thread);
+    }
+
     private CompletionStage<Void> read(
         BrokerId coordinator, List<ListedGroup> listed, Executor thread) {
       return InTurn.each(
               selected(listed, /* areShareGroups= */ false),
-              groups ->
-                  fetch(coordinator, groups)
-                      .thenAcceptAsync(response -> response.groups().forEach(this::add), thread),
+              groups -> readOffsets(coordinator, groups, thread),
               thread)
           .thenCompose(done ->
               InTurn.each(
@@ -242,7 +261,7 @@ public record CopiedOffsets(
     private List<List<String>> selected(List<ListedGroup> groups, boolean areShareGroups) {
       return ClusterClient.parts(
           groups.stream()
-              .filter(group -> group.protocolType().equals("share") == areShareGroups)
+              .filter(group -> group.groupType().equalsIgnoreCase("share") == areShareGroups)
               .map(ListedGroup::groupId)
               .filter(isWantedGroup)
               .sorted()

@@ -49,6 +49,10 @@ public record SourceConfigs(Map<String, String> own, List<Original> copiedFrom) 
     return copied;
   }
 
+  public boolean isBeingRestored() {
+    return own.getOrDefault(LinkConfigs.LINK, "").startsWith(LinkConfigs.RESTORE);
+  }
+
   public boolean isMirror() {
     return own.containsKey(LinkConfigs.LINK);
   }

@@ -24,7 +24,8 @@ public final class BackupMessages {
    *
    * @param coordinated the partitions of transactions and groups that it has led all the time
    * @param coordinatorPartitions how many of those the cluster has
-   * @param topicsDigest of the topics that it knows, other than the brokers' own
+   * @param topicsDigest of the topics that it knows, other than the brokers' own and those being
+   *     restored
    */
   public record HoldReport(
       List<TopicPartition> coordinated, int coordinatorPartitions, long topicsDigest) {

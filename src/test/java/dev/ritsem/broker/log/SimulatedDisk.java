@@ -717,4 +717,13 @@ public final class SimulatedDisk implements Disk {
       }
     }
   }
+
+  @Override
+  public boolean renameIfAbsent(Path from, Path to) throws IOException {
+    boolean isFree = !exists(to);
+    if (isFree) {
+      rename(from, to);
+    }
+    return isFree;
+  }
 }

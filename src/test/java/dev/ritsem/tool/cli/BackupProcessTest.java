@@ -5,11 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.broker.backup.RunningBackup;
 import dev.ritsem.broker.backup.write.BackupOptions;
+import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.testing.Patience;
+import dev.ritsem.testkit.StartedNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,5 +140,111 @@ class BackupProcessTest extends BackedUpNodes {
         .contains("no complete restore point at or before");
     assertThat(restore(target, "--at", "2020-01-01T00:00").err())
         .contains("is not a time with a zone");
+  }
+
+  @Test
+  void aDamagedFullCopyLetsNoOlderGenerationExpire() throws Exception {
+    write(source, "kept");
+    takePoint();
+    Duration day = Duration.ofDays(1);
+    Duration soon = Duration.ofMillis(50);
+    try (RunningBackup full =
+        new RunningBackup(
+            source.bootstrapServers(), store, new BackupOptions(soon, day, day, true, day))) {
+      Patience.await(
+          () -> full.log().stream().anyMatch(line -> line.startsWith("Generation 2: complete")));
+    }
+    try (Stream<Path> data = Files.list(store.resolve("generation-000002/data"))) {
+      Files.delete(data.findFirst().orElseThrow());
+    }
+
+    try (RunningBackup backup =
+        new RunningBackup(
+            source.bootstrapServers(), store, new BackupOptions(soon, day, soon, false, day))) {
+      Patience.await(
+          () -> backup.log().stream().anyMatch(line -> line.contains("older ones are kept")));
+    }
+    assertThat(objects("data")).isNotEmpty();
+  }
+
+  @Test
+  void aTopicThatWasFinishedByItselfIsNotTakenForTheRestOfARestore() throws Exception {
+    topics(source, "--create", "--topic", "urgent");
+    write(source, "first");
+    takePoint();
+    Path data = objects("data").getFirst();
+    Path aside = Files.move(data, directory.resolve("aside"));
+    assertThat(restore(target, "--yes").err()).contains("The restore is incomplete");
+    assertThat(restore(target, "--topic", "urgent", "--yes").err()).contains("Restored 1 topic");
+    Files.move(aside, data);
+
+    assertThat(restore(target, "--yes").err())
+        .contains("topic urgent exists, and is already a copy");
+  }
+
+  @Test
+  void theProtocolTypeOfAClassicGroupDoesNotHideItsOffsets() throws Exception {
+    try (Admin admin = admin(source)) {
+      admin.alterConsumerGroupOffsets("g", Map.of(ORDERS, new OffsetAndMetadata(0))).all().get();
+    }
+    AdminConnection connection =
+        AdminConnection.open(Map.of("bootstrap.servers", source.bootstrapServers()));
+    JoinGroupRequestData join =
+        new JoinGroupRequestData()
+            .setGroupId("g")
+            .setProtocolType("share")
+            .setSessionTimeoutMs(60_000)
+            .setGroupInstanceId("i");
+    join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("p"));
+    assertThat(
+            connection
+                .cluster()
+                .atAny(ApiKeys.JOIN_GROUP, join, JoinGroupResponseData.class)
+                .toCompletableFuture()
+                .get()
+                .errorCode())
+        .isZero();
+    connection.close().toCompletableFuture().get();
+    takePoint();
+
+    assertThat(backup("verify").out()).contains("1 group");
+  }
+
+  @Test
+  void theBackupAclsAreEnoughAndAreRequired() {
+    source.close();
+    source =
+        StartedNode.with(
+            "log.dirs=" + directory.resolve("source"),
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found=true");
+    String servers = source.bootstrapServers();
+    assertThat(
+            ToolRun.of(
+                    "acls",
+                    "allow",
+                    "--user",
+                    "ANONYMOUS",
+                    "--backup",
+                    "--bootstrap-server",
+                    servers)
+                .exitCode())
+        .isZero();
+    takePoint();
+    assertThat(backup("verify").out()).contains("1 topic");
+
+    assertThat(
+            ToolRun.of(
+                    "acls",
+                    "deny",
+                    "--user",
+                    "ANONYMOUS",
+                    "--cluster",
+                    "alter",
+                    "--bootstrap-server",
+                    servers)
+                .exitCode())
+        .isZero();
+    assertThatThrownBy(() -> backUp().close()).hasMessageContaining("--backup");
   }
 }

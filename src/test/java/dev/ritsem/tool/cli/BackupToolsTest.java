@@ -3,6 +3,7 @@ package dev.ritsem.tool.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.broker.backup.RunningBackup;
 import dev.ritsem.wire.routing.ConfigRequests;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,8 +66,7 @@ class BackupToolsTest extends BackedUpNodes {
 
       ToolRun plan = restore(target, "--at", point);
       assertThat(plan.out())
-          .contains(
-              "Every transaction is restored whole", "orders", "1 group, 1 ACL, 1 user, 1 quota");
+          .contains("every transaction whole", "orders", "1 group; 1 ACL; 1 user; 1 quota");
       assertThat(plan.err()).contains("nothing was changed", "--at " + point + " --yes");
       assertThat(to.listTopics().names().get()).isEmpty();
 
@@ -204,6 +204,13 @@ class BackupToolsTest extends BackedUpNodes {
     assertThatThrownBy(() -> write(target, "too early")).hasMessageContaining("read-only");
     assertThat(ToolRun.at(target.bootstrapServers(), "", "health").out())
         .contains("A restore has not finished");
+    Path other = Files.createDirectory(directory.resolve("other"));
+    try (RunningBackup ofTarget = new RunningBackup(target.bootstrapServers(), other)) {
+      ofTarget.nextPoint();
+    }
+    assertThat(ToolRun.of("backup", "verify", "--from", other.toString()).out())
+        .as("half a topic is no part of a point")
+        .contains("every transaction whole", "0 topics");
     assertThat(restore(target, "--at", intact, "--yes").err())
         .contains("is being restored from another point");
 

@@ -24,7 +24,7 @@ public final class BackupMetrics implements MetricsSource {
             .gauge(
                 MetricName.of("ritsem.server", "Backup", "Value")
                     .tagged("name", "RestorePointAgeSeconds"),
-                backup -> Math.max(0, clock.nowMs() - backup.pointMs()) / 1000.0);
+                backup -> Math.abs(clock.nowMs() - backup.pointMs()) / 1000.0);
   }
 
   @Override

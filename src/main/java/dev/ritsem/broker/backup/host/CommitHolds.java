@@ -8,6 +8,7 @@ import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.transaction.CommitGate;
 import dev.ritsem.broker.metadata.image.ClusterImage;
+import dev.ritsem.broker.metadata.link.RestoreDecisions;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.wire.calls.BackupMessages.HoldReport;
@@ -76,7 +77,9 @@ public final class CommitHolds {
             .mapToInt(topic -> topic.partitions().size())
             .sum(),
         now.all().stream()
-            .filter(topic -> !SystemTopics.hasStateOfBrokers(topic.name()))
+            .filter(topic ->
+                !SystemTopics.hasStateOfBrokers(topic.name())
+                    && !RestoreDecisions.isBeingRestored(topic))
             .mapToLong(topic -> HoldReport.digestOf(topic.id(), topic.partitions().size()))
             .sum());
   }

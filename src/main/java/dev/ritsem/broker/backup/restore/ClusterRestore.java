@@ -40,7 +40,6 @@ public final class ClusterRestore {
 
   private final RestorePlan plan;
   private final RestoreTarget target;
-  private final List<PlannedTopic> unfinished;
 
   /**
    * @param notices for operators
@@ -49,7 +48,6 @@ public final class ClusterRestore {
       RestorePlan plan, ClusterClient cluster, BackupThreads threads, Consumer<String> notices) {
     this.plan = plan;
     this.target = new RestoreTarget(cluster, threads, notices);
-    this.unfinished = plan.topics().stream().filter(topic -> !topic.isFinished()).toList();
   }
 
   /**
@@ -59,23 +57,15 @@ public final class ClusterRestore {
    * @throws BackupException if it fails
    */
   public void run(LongConsumer progress) {
-    // Topics become writable after everything else, and their groups may have moved on since.
-    boolean onlyFinishes = unfinished.size() < plan.topics().size();
     RestoredRules rules = new RestoredRules(target);
-    if (!onlyFinishes) {
-      // The ACLs protect the topics from their start.
-      rules.acls(plan.rest().access().acls());
-      rules.configs(plan.rest());
-    }
+    // The ACLs protect the topics from their start.
+    rules.acls(plan.rest().access().acls());
+    rules.configs(plan.rest());
     Map<String, TopicId> ids = createTopics();
-    if (!ids.isEmpty()) {
-      new BatchSender(target, ids, progress).send(plan.content().only(ids.keySet()));
-    }
-    if (!onlyFinishes) {
-      commitOffsets();
-      rules.users(plan.rest().access().credentials());
-      rules.quotas(plan.rest().access().quotas());
-    }
+    new BatchSender(target, ids, progress).send(plan.content());
+    commitOffsets();
+    rules.users(plan.rest().access().credentials());
+    rules.quotas(plan.rest().access().quotas());
     var _ =
         target.call(
             "making the topics writable",
@@ -104,7 +94,7 @@ public final class ClusterRestore {
   private List<List<RestoredTopic>> inRequests() {
     List<List<RestoredTopic>> requests = new ArrayList<>();
     long partitions = 0;
-    for (PlannedTopic topic : unfinished) {
+    for (PlannedTopic topic : plan.topics()) {
       partitions += topic.restored().partitions();
       if (requests.isEmpty()
           || requests.getLast().size() == TOPICS_PER_REQUEST_MAX
@@ -146,7 +136,8 @@ public final class ClusterRestore {
   /** An offset past the end would skip the records that are written there after the restore. */
   private CopiedOffsets offsets() {
     Map<TopicId, PlannedTopic> topics =
-        unfinished.stream().collect(Collectors.toMap(topic -> topic.saved().id(), topic -> topic));
+        plan.topics().stream()
+            .collect(Collectors.toMap(topic -> topic.saved().id(), topic -> topic));
     CopiedOffsets offsets = new CopiedOffsets();
     for (SavedGroup group : plan.rest().groups()) {
       for (SavedOffset one : group.offsets()) {

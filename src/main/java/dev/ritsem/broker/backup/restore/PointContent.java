@@ -55,7 +55,12 @@ public final class PointContent {
   private final Map<Long, SavedPartition> partitions = new LinkedHashMap<>();
 
   /** A partition at the point. */
-  record SavedPartition(TopicPartition name, Range range) {}
+  record SavedPartition(TopicPartition name, Range range) implements Comparable<SavedPartition> {
+    @Override
+    public int compareTo(SavedPartition other) {
+      return name.compareTo(other.name);
+    }
+  }
 
   /** A verified chunk. */
   record Piece(SavedPartition partition, Chunk chunk, ByteBuffer batches) {}

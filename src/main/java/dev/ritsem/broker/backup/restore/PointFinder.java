@@ -38,7 +38,9 @@ public record PointFinder(BackupArchive archive, BackupThreads threads) {
             .filter(one -> one.lastEntry() > 0)
             .toList();
     if (all.isEmpty()) {
-      throw new BackupException("%s has no backup".formatted(archive.location()));
+      throw new BackupException(
+          "%s has no backup: it contains no generation-NUMBER folder"
+              .formatted(archive.location()));
     }
     return all;
   }
@@ -53,10 +55,7 @@ public record PointFinder(BackupArchive archive, BackupThreads threads) {
         entry -> entry.kind() == Kind.COMPLETE || (allowsPartial && entry.kind() == Kind.PARTIAL);
     List<Match> matches = generations().stream().map(one -> search(one, timeMs, isWanted)).toList();
     BackupEntry best =
-        matches.stream()
-            .flatMap(match -> Stream.ofNullable(match.point()))
-            .max(Comparator.comparingLong(BackupEntry::timeMs))
-            .orElse(null);
+        best(matches.stream().flatMap(match -> Stream.ofNullable(match.point())).toList(), timeMs);
     for (Match match : matches) {
       DamagedObject damaged = match.damaged();
       if (damaged != null
@@ -69,11 +68,29 @@ public record PointFinder(BackupArchive archive, BackupThreads threads) {
     }
     if (best == null) {
       throw new BackupException(
-          "%s has no %srestore point%s; see 'ritsem backup list'"
+          "%s has no %srestore point%s. 'ritsem backup list' shows the first and the last ones"
               .formatted(
                   archive.location(),
                   allowsPartial ? "" : "complete ",
                   timeMs == Long.MAX_VALUE ? "" : " at or before " + Instant.ofEpochMilli(timeMs)));
+    }
+    return best;
+  }
+
+  /**
+   * A generation with a complete point supersedes the older ones, whose clock may have been ahead.
+   *
+   * @param points one of each generation, the newest first
+   */
+  private static @Nullable BackupEntry best(List<BackupEntry> points, long timeMs) {
+    BackupEntry best = null;
+    boolean isSuperseded = false;
+    for (BackupEntry point : points) {
+      if (best == null
+          || (point.timeMs() > best.timeMs() && (!isSuperseded || point.timeMs() == timeMs))) {
+        best = point;
+      }
+      isSuperseded |= point.kind() == Kind.COMPLETE;
     }
     return best;
   }

@@ -48,14 +48,9 @@ public record RestorePlan(
    * A topic.
    *
    * @param expiresBy the config by which its oldest records expire at once; empty if none do
-   * @param isFinished whether the interrupted restore has already made it writable
    */
   public record PlannedTopic(
-      SavedTopic saved,
-      RestoredTopic restored,
-      long sizeInBytes,
-      String expiresBy,
-      boolean isFinished) {}
+      SavedTopic saved, RestoredTopic restored, long sizeInBytes, String expiresBy) {}
 
   /** The mark of the topics while they are restored. */
   String mark() {
@@ -85,29 +80,28 @@ public record RestorePlan(
             .map(topic -> restored(topic, content.point(), options, topology.brokers().size()))
             .toList();
     Map<String, SourceConfigs> present = present(topology, wanted, options, cluster, threads);
-    boolean resumes =
-        present.values().stream().anyMatch(one -> markIn(one).equals(markOf(content.point())));
     Map<String, RestoredTopic> byName =
         wanted.stream().collect(Collectors.toMap(RestoredTopic::name, topic -> topic));
     present.forEach(
-        (name, configs) -> requireOwn(name, configs, byName.get(name), content.point(), resumes));
+        (name, configs) -> requireOwn(name, configs, byName.get(name), content.point()));
 
     Map<String, PointContent.Extent> extents = content.survey();
     List<PlannedTopic> topics = new ArrayList<>();
     for (RestoredTopic topic : wanted) {
       PointContent.Extent extent =
           extents.getOrDefault(topic.sourceName(), PointContent.Extent.NONE);
-      SourceConfigs found = present.get(topic.name());
+
       topics.add(
           new PlannedTopic(
               content.snapshot().topics().get(topics.size()),
               topic,
               extent.sizeInBytes(),
               expiry(
-                  topic.configs(), threads.nowMs() + EXPIRY_NOTICE.toMillis() - extent.oldestMs()),
-              found != null && !found.isMirror()));
+                  topic.configs(),
+                  threads.nowMs() + EXPIRY_NOTICE.toMillis() - extent.oldestMs())));
     }
-    return new RestorePlan(content, topics, rest(content.snapshot(), options), resumes);
+    return new RestorePlan(
+        content, topics, rest(content.snapshot(), options), /* resumes= */ !present.isEmpty());
   }
 
   private static void requireTopics(PointContent content, RestoreOptions options) {
@@ -176,11 +170,7 @@ public record RestorePlan(
   }
 
   private static void requireOwn(
-      String name,
-      SourceConfigs found,
-      @Nullable RestoredTopic wanted,
-      BackupEntry point,
-      boolean resumes) {
+      String name, SourceConfigs found, @Nullable RestoredTopic wanted, BackupEntry point) {
     String mark = markIn(found);
     if (wanted == null) {
       throw new BackupException(
@@ -189,14 +179,19 @@ public record RestorePlan(
     }
     boolean isCopy =
         found.copiedFrom().stream().limit(1).anyMatch(wanted.originals().getFirst()::equals);
-    if (isCopy && (mark.equals(markOf(point)) || (resumes && mark.isEmpty()))) {
+    if (isCopy && mark.equals(markOf(point))) {
       return;
+    }
+    if (isCopy && mark.isEmpty()) {
+      throw new BackupException(
+          "topic %s exists, and is already a copy of the one in the backup. If a restore has finished, there is nothing to resume"
+              .formatted(name));
     }
     throw new BackupException(
         mark.startsWith(LinkConfigs.RESTORE)
             ? "topic %s is being restored from another point. Resume that with --at %s, or delete the topic"
                 .formatted(name, mark.substring(LinkConfigs.RESTORE.length()))
-            : "topic %s exists. Delete it first, or restore it under another name with --topic and --as"
+            : "topic %s exists. Delete it first, choose other topics with --topic, or restore it under another name with --as"
                 .formatted(name));
   }
 

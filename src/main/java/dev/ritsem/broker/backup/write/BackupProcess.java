@@ -10,6 +10,7 @@ import dev.ritsem.broker.backup.BackupException;
 import dev.ritsem.broker.backup.BackupThreads;
 import dev.ritsem.broker.backup.ClusterTopology;
 import dev.ritsem.broker.backup.DamagedObject;
+import dev.ritsem.wire.calls.BackupMessages;
 import dev.ritsem.wire.calls.BackupStatus;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.time.Duration;
@@ -17,11 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
@@ -32,7 +33,8 @@ public final class BackupProcess {
   /** After a partial point, the next one comes sooner. */
   private static final long RETRY_MS = 1_000;
 
-  private static final int TAKEOVER_ATTEMPTS = 10;
+  private static final int TAKEOVER_ATTEMPTS = 5;
+  private static final long CLOCK_STEP_MS_MAX = 10_000;
 
   private final BackupParts parts;
   private final BackupThreads threads;
@@ -60,20 +62,40 @@ public final class BackupProcess {
    */
   public CompletableFuture<Void> start() {
     String clusterId = ClusterTopology.read(parts.cluster(), threads).clusterId();
+    requirePermission();
     parts.archive().probe(parts.writer());
     List<Integer> generations = parts.archive().generations();
     newestGeneration.set(generations.isEmpty() ? 0 : generations.getLast());
     List<GenerationWriter> writers = takeOver(generations, clusterId);
     boolean hasNewest =
         !writers.isEmpty() && writers.getFirst().last().generation() == newestGeneration.get();
-    if (!hasNewest
-        || (parts.options().beginsFull() && newestComplete.get() == newestGeneration.get())) {
+    if (!hasNewest || parts.options().beginsFull()) {
       writers.add(begin(clusterId));
     }
     report("");
     writers.forEach(writer -> inBackground(() -> write(writer)));
-    inBackground(this::expire);
+    inBackground(() -> new GenerationExpiry(parts).runUntil(ended));
     return ended;
+  }
+
+  /** A process that could never make a complete point must not fence one that can. */
+  private void requirePermission() {
+    try {
+      var _ =
+          threads.await(
+              parts
+                  .cluster()
+                  .call(
+                      parts.cluster().any(),
+                      RitsemCalls.RELEASE_COMMITS,
+                      new BackupMessages.CommitHold(0)));
+    } catch (ClusterAuthorizationException e) {
+      throw new BackupException(
+          "the user may not take restore points. Grant that with 'ritsem acls allow --user USER --backup'",
+          e);
+    } catch (KafkaException e) {
+      // There is no such hold, or the cluster is Apache Kafka.
+    }
   }
 
   /** The newest generation, and the newest one with a complete point. */
@@ -96,7 +118,9 @@ public final class BackupProcess {
     return writers;
   }
 
-  /** The earlier writer may take the next number first, but it waits between its entries. */
+  /**
+   * The earlier writer may take the next number first. Failing that, a new generation fences it.
+   */
   private Optional<GenerationWriter> resume(int number) {
     for (int attempt = 1; attempt <= TAKEOVER_ATTEMPTS; attempt++) {
       BackupArchive.Generation generation = parts.archive().generation(number);
@@ -115,7 +139,11 @@ public final class BackupProcess {
         return Optional.empty();
       }
     }
-    throw parts.fenced();
+    parts
+        .log()
+        .accept(
+            "Generation %s cannot be continued: another process never pauses".formatted(number));
+    return Optional.empty();
   }
 
   static void requireSameCluster(BackupParts parts, BackupEntry entry, String clusterId) {
@@ -156,10 +184,7 @@ public final class BackupProcess {
         throw parts.fenced();
       }
       failures = makePoint(writer) ? 0 : failures + 1;
-      if (failures == 0
-          && generation == newestGeneration.get()
-          && threads.nowMs() - writer.last().totals().firstCompleteMs()
-              >= parts.options().fullEvery().toMillis()) {
+      if (failures == 0 && generation == newestGeneration.get() && needsSuccessor(writer.last())) {
         GenerationWriter successor = begin(writer.last().clusterId());
         inBackground(() -> write(successor));
       }
@@ -169,6 +194,13 @@ public final class BackupProcess {
               : backoff.pauseMs(failures);
       var _ = threads.endsWithin(ended, Duration.ofMillis(Math.max(0, pauseMs)));
     }
+  }
+
+  /** The times of a generation only rise, so they would be wrong after the clock was set back. */
+  private boolean needsSuccessor(BackupEntry last) {
+    long nowMs = threads.nowMs();
+    return nowMs - last.totals().firstCompleteMs() >= parts.options().fullEvery().toMillis()
+        || last.timeMs() - nowMs > CLOCK_STEP_MS_MAX;
   }
 
   /** Returns whether the point is complete. */
@@ -181,9 +213,9 @@ public final class BackupProcess {
       return false;
     }
     boolean isComplete = point.kind() == Kind.COMPLETE;
-    if (isComplete) {
-      newestComplete.accumulateAndGet(point.generation(), Math::max);
-      lastCompleteMs.accumulateAndGet(point.timeMs(), Math::max);
+    if (isComplete
+        && newestComplete.accumulateAndGet(point.generation(), Math::max) == point.generation()) {
+      lastCompleteMs.set(point.timeMs());
     }
     parts
         .log()
@@ -224,43 +256,5 @@ public final class BackupProcess {
                         + CompletionCause.messageOf(failure));
           }
         });
-  }
-
-  /** Deletes the generations before the newest one that reaches back far enough by itself. */
-  private void expire() {
-    Duration pause =
-        Duration.ofMillis(
-            Math.min(TimeUnit.HOURS.toMillis(1), parts.options().keep().toMillis() / 2));
-    do {
-      try {
-        deleteExpired();
-      } catch (BackupException e) {
-        parts.log().accept("Cannot delete expired generations yet: " + e.getMessage());
-      }
-    } while (!threads.endsWithin(ended, pause));
-  }
-
-  private void deleteExpired() {
-    long limitMs = threads.nowMs() - parts.options().keep().toMillis();
-    List<Integer> all = parts.archive().generations();
-    int oldestKept =
-        all.reversed().stream().filter(number -> reaches(number, limitMs)).findFirst().orElse(0);
-    for (int number : all) {
-      if (number < oldestKept) {
-        parts.archive().delete(number);
-        parts.log().accept("Generation %s: expired and deleted".formatted(number));
-      }
-    }
-  }
-
-  private boolean reaches(int generation, long timeMs) {
-    return parts
-        .archive()
-        .generation(generation)
-        .newestFirst()
-        .findFirst()
-        .map(entry -> entry.totals().firstCompleteMs())
-        .filter(firstMs -> firstMs > 0 && firstMs <= timeMs)
-        .isPresent();
   }
 }

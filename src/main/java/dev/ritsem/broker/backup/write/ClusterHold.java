@@ -2,6 +2,7 @@ package dev.ritsem.broker.backup.write;
 
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.broker.backup.BackupThreads;
+import dev.ritsem.broker.backup.ClusterSnapshot.SavedTopic;
 import dev.ritsem.broker.backup.ClusterTopology;
 import dev.ritsem.wire.calls.BackupMessages.CommitHold;
 import dev.ritsem.wire.calls.BackupMessages.HoldReport;
@@ -63,14 +64,17 @@ final class ClusterHold {
     }
   }
 
-  /** Lets commits go on. Returns whether none has happened since the beginning. */
-  boolean end() {
+  /**
+   * Lets commits go on. Returns whether none has happened since the beginning, and these are all
+   * topics.
+   */
+  boolean end(List<SavedTopic> topics) {
     if (!isHeld) {
       return false;
     }
     Optional<String> doubt;
     try {
-      doubt = doubtAbout(threads.await(atAll(RitsemCalls.RELEASE_COMMITS), END_LIMIT));
+      doubt = doubtAbout(topics, threads.await(atAll(RitsemCalls.RELEASE_COMMITS), END_LIMIT));
     } catch (KafkaException e) {
       doubt = Optional.of("the hold of commits has ended early: " + e.getMessage());
     }
@@ -78,11 +82,10 @@ final class ClusterHold {
     return doubt.isEmpty();
   }
 
-  private Optional<String> doubtAbout(List<HoldReport> reports) {
+  private Optional<String> doubtAbout(List<SavedTopic> topics, List<HoldReport> reports) {
     long digest =
-        before.topics().stream()
-            .mapToLong(topic ->
-                HoldReport.digestOf(ClusterTopology.idOf(topic), topic.partitions().size()))
+        topics.stream()
+            .mapToLong(topic -> HoldReport.digestOf(topic.id(), before.partitionsOf(topic.name())))
             .sum();
     if (reports.stream().anyMatch(report -> report.topicsDigest() != digest)) {
       return Optional.of(

@@ -18,7 +18,6 @@ import dev.ritsem.broker.metadata.topic.PartitionRef;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,8 +110,9 @@ final class GenerationWriter {
     PointReader.Target target =
         new PointReader(parts.cluster(), parts.threads(), snapshot, problems).read();
     BackupProcess.requireSameCluster(parts, last, target.topology().clusterId());
-    Map<SavedTopic, List<PartitionCopyCore>> topics = aimAt(target);
-    List<PartitionCopyCore> present = topics.values().stream().flatMap(List::stream).toList();
+    List<CopiedTopic> topics = aimAt(target);
+    List<PartitionCopyCore> present =
+        topics.stream().flatMap(topic -> topic.cores().stream()).toList();
     storedAtMs = parts.threads().elapsedMs();
     new BatchFetcher(
             parts.cluster(),
@@ -157,8 +157,8 @@ final class GenerationWriter {
         || parts.threads().elapsedMs() - storedAtMs >= parts.options().interval().toMillis();
   }
 
-  private Map<SavedTopic, List<PartitionCopyCore>> aimAt(PointReader.Target target) {
-    Map<SavedTopic, List<PartitionCopyCore>> topics = new LinkedHashMap<>();
+  private List<CopiedTopic> aimAt(PointReader.Target target) {
+    List<CopiedTopic> topics = new ArrayList<>();
     for (SavedTopic topic : target.snapshot().topics()) {
       long deleteRetentionMs =
           TopicSettings.own(TopicSettings.DELETE_RETENTION_MS, topic.configs().own());
@@ -176,27 +176,28 @@ final class GenerationWriter {
                     offsets, leader.leaderEpoch(), deleteRetentionMs, target.timeMs()));
         cores.add(core);
       }
-      topics.put(topic, cores);
+      topics.add(new CopiedTopic(topic, cores));
     }
     return topics;
   }
 
-  private static List<SavedTopic> withRanges(Map<SavedTopic, List<PartitionCopyCore>> topics) {
-    List<SavedTopic> all = new ArrayList<>();
-    topics.forEach((topic, cores) -> {
+  private static List<SavedTopic> withRanges(List<CopiedTopic> topics) {
+    return topics.stream().map(CopiedTopic::withRanges).toList();
+  }
+
+  private record CopiedTopic(SavedTopic topic, List<PartitionCopyCore> cores) {
+    SavedTopic withRanges() {
       List<Range> ranges = cores.stream().map(PartitionCopyCore::range).toList();
       int leaderEpoch =
           ranges.stream().mapToInt(Range::lastEpoch).reduce(topic.leaderEpoch(), Math::max);
-      all.add(
-          new SavedTopic(
-              topic.name(),
-              topic.id(),
-              topic.replicationFactor(),
-              leaderEpoch,
-              topic.configs(),
-              ranges));
-    });
-    return all;
+      return new SavedTopic(
+          topic.name(),
+          topic.id(),
+          topic.replicationFactor(),
+          leaderEpoch,
+          topic.configs(),
+          ranges);
+    }
   }
 
   private void store(

@@ -54,6 +54,8 @@ final class PointReader {
   private final SourceCatalogue catalogue;
   private final ClusterSnapshot before;
   private final PointProblems problems;
+  private final Map<TopicId, SourceConfigs> configs = new HashMap<>();
+  private final Map<String, Errors> refusals = new HashMap<>();
 
   /**
    * The result.
@@ -86,16 +88,21 @@ final class PointReader {
     var clusterConfigs =
         orOld("cluster configs", catalogue::clusterConfigs, before.clusterConfigs());
     var groupConfigs = orOld("group configs", catalogue::groupConfigs, before.groupConfigs());
+    // Reading many configs takes a while, and a topic that is created after the list spoils the
+    // point.
+    readConfigs(ClusterTopology.read(cluster, threads));
     ClusterTopology topology = ClusterTopology.read(cluster, threads);
+    readConfigs(topology);
     List<SavedTopic> topics = topics(topology);
-    List<Wanted> partitions = partitions(topology);
+    List<Wanted> partitions = partitions(topology, topics);
     Map<Boolean, List<Wanted>> byTurn =
         partitions.stream().collect(Collectors.partitioningBy(PointReader::isReferredTo));
     Map<TopicPartition, Long> starts = offsets(partitions, PartitionOffsets.Kind.LOG_START);
 
     ClusterHold hold = new ClusterHold(cluster, threads, topology, problems);
     hold.begin();
-    List<SavedGroup> groups = orOld("group offsets", () -> groups(topology), before.groups());
+    List<SavedGroup> groups =
+        orOld("group offsets", () -> groups(topology, topics), before.groups());
     Map<TopicPartition, Long> ends = new HashMap<>();
     for (boolean isReferredTo : List.of(false, true)) {
       ends.putAll(
@@ -106,7 +113,8 @@ final class PointReader {
     // Nothing that has happened after this time is in the point.
     long timeMs = threads.nowMs();
     // The transactions of a mirror are decided elsewhere.
-    boolean isAtomic = hold.end() && topics.stream().noneMatch(topic -> topic.configs().isMirror());
+    boolean isAtomic =
+        hold.end(topics) && topics.stream().noneMatch(topic -> topic.configs().isMirror());
 
     Map<TopicPartition, OffsetRange> offsets = new HashMap<>();
     ends.forEach((partition, end) ->
@@ -135,19 +143,35 @@ final class PointReader {
     }
   }
 
+  private void readConfigs(ClusterTopology topology) {
+    Map<String, TopicId> ids = new TreeMap<>();
+    topology
+        .topics()
+        .forEach(topic -> ids.put(ClusterTopology.nameOf(topic), ClusterTopology.idOf(topic)));
+    ids.values().removeIf(configs::containsKey);
+    catalogue
+        .topicConfigs(List.copyOf(ids.keySet()), refusals::put)
+        .forEach((name, own) -> configs.put(Objects.requireNonNull(ids.get(name)), own));
+  }
+
+  /** A topic that is being restored is not a part of the cluster yet. */
   private List<SavedTopic> topics(ClusterTopology topology) {
-    Map<String, SourceConfigs> configs =
-        catalogue.topicConfigs(
-            topology.topics().stream().map(ClusterTopology::nameOf).toList(),
-            (name, error) -> problems.add("configs cannot be read (%s)".formatted(error), name));
     Map<TopicId, SourceConfigs> old =
         before.topics().stream().collect(Collectors.toMap(SavedTopic::id, SavedTopic::configs));
     List<SavedTopic> topics = new ArrayList<>();
     for (MetadataResponseTopic topic : topology.topics()) {
       TopicId id = ClusterTopology.idOf(topic);
-      SourceConfigs own = configs.getOrDefault(topic.name(), old.get(id));
+      SourceConfigs own = configs.getOrDefault(id, old.get(id));
+      if (!configs.containsKey(id)) {
+        problems.add(
+            "configs cannot be read (%s)".formatted(refusals.get(topic.name())),
+            ClusterTopology.nameOf(topic));
+      }
       if (own == null || topic.partitions().isEmpty()) {
         problems.add("topics are left out", ClusterTopology.nameOf(topic));
+        continue;
+      }
+      if (own.isBeingRestored()) {
         continue;
       }
       topics.add(
@@ -168,15 +192,15 @@ final class PointReader {
     return topics;
   }
 
-  private List<Wanted> partitions(ClusterTopology topology) {
+  private List<Wanted> partitions(ClusterTopology topology, List<SavedTopic> topics) {
     List<Wanted> all = new ArrayList<>();
-    for (MetadataResponseTopic topic : topology.topics()) {
-      for (int number = 0; number < topic.partitions().size(); number++) {
-        Wanted leader = topology.leaderOf(new PartitionRef(ClusterTopology.idOf(topic), number));
+    for (SavedTopic topic : topics) {
+      for (int number = 0; number < topology.partitionsOf(topic.name()); number++) {
+        Wanted leader = topology.leaderOf(new PartitionRef(topic.id(), number));
         if (leader == null) {
           problems.add(
               "the newest records are missing (no leader)",
-              new TopicPartition(ClusterTopology.nameOf(topic), number));
+              new TopicPartition(topic.name(), number));
         } else {
           all.add(leader);
         }
@@ -196,13 +220,12 @@ final class PointReader {
     return found.values();
   }
 
-  private List<SavedGroup> groups(ClusterTopology topology) {
+  private List<SavedGroup> groups(ClusterTopology topology, List<SavedTopic> topics) {
     if (CopiedOffsets.Reading.lacksCoordinator(topology.metadata())) {
       throw new CoordinatorNotAvailableException("A partition of __consumer_offsets has no leader");
     }
     Map<String, TopicId> ids =
-        topology.topics().stream()
-            .collect(Collectors.toMap(ClusterTopology::nameOf, ClusterTopology::idOf));
+        topics.stream().collect(Collectors.toMap(SavedTopic::name, SavedTopic::id));
     CopiedOffsets found =
         threads.await(
             new CopiedOffsets.Reading(

@@ -76,13 +76,7 @@ public interface Disk {
   void rename(Path from, Path to) throws IOException;
 
   /** Renames a file unless the new name is taken; returns whether it has. */
-  default boolean renameIfAbsent(Path from, Path to) throws IOException {
-    boolean isFree = !exists(to);
-    if (isFree) {
-      rename(from, to);
-    }
-    return isFree;
-  }
+  boolean renameIfAbsent(Path from, Path to) throws IOException;
 
   /** Deletes a file or an empty directory; nothing happens if it is not there. */
   void delete(Path path) throws IOException;

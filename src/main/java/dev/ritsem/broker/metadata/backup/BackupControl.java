@@ -43,8 +43,7 @@ public final class BackupControl implements SubjectControl {
     if (backups.byLocation().get(location) == null) {
       throw new WireException(
           ErrorCode.RESOURCE_NOT_FOUND,
-          "The cluster monitors no such backup, only these: %s"
-              .formatted(backups.all().stream().map(BackupStatus::location).toList()));
+          "The cluster monitors no such backup. 'ritsem health' names all that it monitors.");
     }
     return new ControllerResult<>(List.of(new BackupForgotten(location)), 1);
   }

@@ -9,7 +9,7 @@ import dev.ritsem.wire.record.RecordBatch;
 /** Why a leader appends nothing that clients send. */
 enum WriteBarrier {
   NONE(""),
-  MIRROR("The topic is a read-only mirror until its link is promoted, or its restore is complete"),
+  MIRROR("The topic is being restored, or is a read-only mirror until its link is promoted"),
   PROMOTION("The topic is being promoted"),
   FENCE(
       "The topic is fenced (ritsem.fenced.by), because a link moves its service to another cluster");

@@ -62,7 +62,8 @@ final class BackupProblems {
   }
 
   private static Problem of(BackupStatus backup, long nowMs) {
-    long ageMs = Math.max(0, nowMs - backup.pointMs());
+    // A point from the future must not hide that the backup has stopped.
+    long ageMs = Math.abs(nowMs - backup.pointMs());
     String text =
         backup.pointMs() == 0
             ? "The backup to %s has no complete restore point yet".formatted(backup.location())

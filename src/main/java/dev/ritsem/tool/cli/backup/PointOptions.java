@@ -53,6 +53,11 @@ final class PointOptions {
       Set<String> topics,
       PrintWriter err,
       ToIntFunction<PointContent> task) {
+    if (at != null && at.toEpochMilli() > threads.nowMs()) {
+      err.printf(
+          "Warning: %s is in the future, so the newest restore point is used. Check the date and the zone.%n",
+          at);
+    }
     try (BackupArchive archive = storage.open(location, threads)) {
       PointFinder finder = new PointFinder(archive, threads);
       try {
@@ -92,8 +97,7 @@ final class PointOptions {
         point.clusterId());
     point.problems().forEach(problem -> out.println("The point is partial: " + problem));
     if (point.isAtomic()) {
-      out.println(
-          "Every transaction is restored whole or not at all, together with its group offsets.");
+      out.println("It has every transaction whole or not at all, together with its group offsets.");
     } else if (point.problems().isEmpty()) {
       out.println("Transactions may be torn: the source is Apache Kafka, or has mirror topics.");
     }

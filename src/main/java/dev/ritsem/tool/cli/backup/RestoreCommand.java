@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -160,15 +161,20 @@ public final class RestoreCommand extends RitsemCommand {
     }
     table.print(out);
     ClusterSnapshot rest = plan.rest();
-    out.printf(
-        "%nWith the offsets of %s, %s, %s, %s, %s and the configs of %s.%n",
-        Plural.of(rest.groups().size(), "group"),
-        Plural.of(rest.access().acls().size(), "ACL"),
-        Plural.of(
-            rest.access().credentials().stream().map(ScramRecord::user).distinct().count(), "user"),
-        Plural.of(rest.access().quotas().size(), "quota"),
-        Plural.of(rest.clusterConfigs().size(), "broker default"),
-        Plural.of(rest.groupConfigs().size(), "group"));
+    List<String> others =
+        Stream.of(
+                counted("the offsets of ", rest.groups().size(), "group"),
+                counted("", rest.access().acls().size(), "ACL"),
+                counted(
+                    "",
+                    rest.access().credentials().stream().map(ScramRecord::user).distinct().count(),
+                    "user"),
+                counted("", rest.access().quotas().size(), "quota"),
+                counted("", rest.clusterConfigs().size(), "broker default"),
+                counted("the configs of ", rest.groupConfigs().size(), "group"))
+            .flatMap(Optional::stream)
+            .toList();
+    out.printf("%nAlso restored: %s.%n", others.isEmpty() ? "nothing" : String.join("; ", others));
     if (!rest.access().hiddenUsers().isEmpty()) {
       out.println(
           "The source did not reveal the passwords of these users, so set them again: "
@@ -180,12 +186,15 @@ public final class RestoreCommand extends RitsemCommand {
     out.flush();
   }
 
+  private static Optional<String> counted(String beginning, long count, String noun) {
+    return Optional.of(beginning + Plural.of(count, noun)).filter(text -> count > 0);
+  }
+
   private static String note(PlannedTopic topic) {
     return Stream.of(
             topic.restored().name().equals(topic.saved().name())
                 ? ""
                 : "from " + topic.saved().name(),
-            topic.isFinished() ? "restored already" : "",
             topic.expiresBy().isEmpty() ? "" : "records expire by " + topic.expiresBy())
         .filter(text -> !text.isEmpty())
         .collect(Collectors.joining("; "));

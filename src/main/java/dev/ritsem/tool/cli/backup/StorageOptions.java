@@ -11,6 +11,7 @@ import dev.ritsem.broker.tier.storage.TierStorages;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.output.ToolLog;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,12 @@ final class StorageOptions {
   /** The same for writing. A directory gets password hashes, so it is closed to other users. */
   BackupArchive openPrivate(String given, BackupThreads threads) {
     if (!given.startsWith(S3)) {
-      PrivateFiles.closeToOthers(Path.of(canonical(given)));
+      Path directory = Path.of(canonical(given));
+      if (!Files.isDirectory(directory)) {
+        throw new ToolException(
+            ExitCode.FAILED, "%s is not a directory: mount or create it".formatted(directory));
+      }
+      PrivateFiles.closeToOthers(directory);
     }
     return open(given, threads);
   }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -24,6 +25,13 @@ final class AclSelection {
 
   /** The only cluster that an ACL can name. */
   static final String CLUSTER = "kafka-cluster";
+
+  private static final Map<ResourceType, List<String>> BACKUP =
+      new EnumMap<>(
+          Map.of(
+              ResourceType.CLUSTER, List.of("alter", "describe", "describe-configs"),
+              ResourceType.TOPIC, List.of("read", "describe-configs"),
+              ResourceType.GROUP, List.of("describe", "describe-configs")));
 
   @Option(names = "--user", paramLabel = "USER", description = "The user, or '*' for all users.")
   private @Nullable String user;
@@ -79,6 +87,9 @@ final class AclSelection {
       description = "An operation on the cluster, such as create, alter or describe.")
   private List<String> cluster = new ArrayList<>();
 
+  @Option(names = "--backup", description = "Back up the whole cluster. This includes altering it.")
+  private boolean backsUp;
+
   @Nullable String principal() {
     return user == null ? null : "User:" + user;
   }
@@ -104,14 +115,27 @@ final class AclSelection {
             names.forEach(name ->
                 bindings.addAll(
                     named.bindings(name, principal, host == null ? ANYTHING : host, permission))));
-    for (String operation : cluster) {
-      bindings.add(
-          new AclBinding(
-              new ResourcePattern(ResourceType.CLUSTER, CLUSTER, PatternType.LITERAL),
-              new AccessControlEntry(
-                  principal, host == null ? ANYTHING : host, operation(operation), permission)));
+    BiConsumer<ResourcePattern, String> add =
+        (resource, operation) ->
+            bindings.add(
+                new AclBinding(
+                    resource,
+                    new AccessControlEntry(
+                        principal,
+                        host == null ? ANYTHING : host,
+                        operation(operation),
+                        permission)));
+    cluster.forEach(operation -> add.accept(all(ResourceType.CLUSTER), operation));
+    if (backsUp) {
+      BACKUP.forEach(
+          (type, operations) -> operations.forEach(operation -> add.accept(all(type), operation)));
     }
     return bindings;
+  }
+
+  private static ResourcePattern all(ResourceType type) {
+    return new ResourcePattern(
+        type, type == ResourceType.CLUSTER ? CLUSTER : ANYTHING, PatternType.LITERAL);
   }
 
   /**

@@ -219,4 +219,25 @@ class LinkControlTest {
   private <R> R ask(ControllerRequest<R> request) {
     return cluster.commit(cluster.core.decide(cluster.image, request));
   }
+
+  @Test
+  void aLargePromotionNeverSplitsTheEventsOfATopicOverTwoWrites() {
+    for (int topic = 0; topic < 8; topic++) {
+      Original original = new Original("east", new TopicId(8, topic));
+      ask(
+          new FollowSource(
+              "east",
+              List.of(
+                  new SourceTopic(
+                      "t" + topic, List.of(original), false, 2, new Shape(2_000, 0, Map.of())))));
+    }
+    ChangeLinkState promotion = new ChangeLinkState("east", LinkState.PROMOTED);
+
+    int promoted = ask(promotion);
+    assertThat(promoted).isBetween(1, 7);
+    while (promoted < 8) {
+      promoted += ask(promotion);
+    }
+    assertThat(ask(promotion)).isZero();
+  }
 }

@@ -9,10 +9,8 @@ import dev.ritsem.broker.metadata.quota.QuotaEntities;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.ConfigRequests;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -68,13 +66,13 @@ record RestoredRules(RestoreTarget target) {
     ScramUsers present =
         target.retrying(
             "reading the users", () -> target.threads().await(ScramUsers.read(target.cluster())));
-    Set<ScramRecord> saved = new HashSet<>(credentials);
+    Map<String, List<ScramRecord>> saved =
+        credentials.stream().collect(Collectors.groupingBy(ScramRecord::user));
     SortedSet<String> own =
         present.readable().stream()
-            .filter(one -> !saved.contains(one))
+            .filter(one -> !saved.getOrDefault(one.user(), List.of(one)).contains(one))
             .map(ScramRecord::user)
             .collect(Collectors.toCollection(TreeSet::new));
-    own.retainAll(credentials.stream().map(ScramRecord::user).collect(Collectors.toSet()));
     List<ScramRecord> missing =
         credentials.stream().filter(one -> !own.contains(one.user())).toList();
     for (List<ScramRecord> some : ClusterClient.parts(missing, ENTRIES_PER_REQUEST_MAX)) {

@@ -43,7 +43,8 @@ class BackupStoresIT {
         ExternalProgram.command("", "bash", "-c", "command -v minio").exitCode() == 0,
         "MinIO is not installed");
     int port = FreePorts.next();
-    Path buckets = Files.createDirectories(directory.resolve("minio/backups")).getParent();
+    Path buckets = directory.resolve("minio");
+    Files.createDirectories(buckets.resolve("backups"));
     String config =
         Files.writeString(
                 directory.resolve("s3.properties"),

@@ -17,8 +17,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.openjdk.jmh.annotations.Measurement;
-import picocli.CommandLine.Parameters;
 
 /** The speed of a backup and a restore with a directory, and the delay of commits by a backup. */
 final class BackupScenario {

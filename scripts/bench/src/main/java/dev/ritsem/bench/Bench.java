@@ -1,7 +1,6 @@
 package dev.ritsem.bench;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ritsem.testkit.internal.Relay;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

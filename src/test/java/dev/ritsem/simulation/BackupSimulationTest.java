@@ -15,6 +15,7 @@ class BackupSimulationTest {
   private static final int SEEDS = 100;
 
   @Test
+  @Tag("pre-merge")
   void restorePointsMatchTheirSources() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, BackupSimulationTest::run);
   }

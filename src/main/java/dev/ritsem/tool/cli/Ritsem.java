@@ -138,12 +138,6 @@ final class Ritsem extends RitsemCommand {
                       "Control the partition balancer.",
                       console -> new BalanceCommand()),
                   new Member("elect", "Elect partition leaders.", console -> new ElectCommand()),
-                  new Member(
-                      "backup", "Back up a cluster continuously.", console -> new BackupCommand()),
-                  new Member(
-                      "restore",
-                      "Restore a cluster or topics from a backup.",
-                      console -> new RestoreCommand()),
                   new Member("disks", "Manage log directories.", console -> new DisksCommand()),
                   new Member(
                       "rebuild-quorum",
@@ -152,31 +146,33 @@ final class Ritsem extends RitsemCommand {
                   new Member(
                       "voters", "Manage the controller quorum.", console -> new VotersCommand()))),
           new CommandGroup(
-              "Security",
+              "Security and declarative configuration",
               List.of(
                   new Member(
                       "secure", "Set up TLS and authentication.", console -> new SecureCommand()),
                   new Member("users", "Manage SCRAM users.", UsersCommand::new),
                   new Member("acls", "Manage ACLs.", console -> new AclsCommand()),
                   new Member("quotas", "Manage client quotas.", console -> new QuotasCommand()),
+                  new Member("tokens", "Manage delegation tokens.", console -> new TokensCommand()),
                   new Member(
-                      "tokens", "Manage delegation tokens.", console -> new TokensCommand()))),
+                      "export", "Export configuration as YAML.", console -> new ExportCommand()),
+                  new Member("plan", "Preview configuration changes.", PlanCommand::new),
+                  new Member("apply", "Apply configuration files.", ApplyCommand::new))),
           new CommandGroup(
-              "Migration and declarative configuration",
+              "Migration and disaster recovery",
               List.of(
                   new Member(
                       "takeover", "Take over Kafka's data.", console -> new TakeoverCommand()),
                   new Member(
-                      "export", "Export configuration as YAML.", console -> new ExportCommand()),
-                  new Member(
                       "release-to-kafka",
                       "Hand the data back to Kafka.",
                       console -> new ReleaseCommand()),
-                  new Member("plan", "Preview configuration changes.", PlanCommand::new),
                   new Member(
                       "link", "Copy topics with equal offsets.", console -> new LinkCommand()),
                   new Member("mirror", "Mirror another cluster.", console -> new MirrorCommand()),
-                  new Member("apply", "Apply configuration files.", ApplyCommand::new))),
+                  new Member("backup", "Back up a cluster.", console -> new BackupCommand()),
+                  new Member(
+                      "restore", "Restore from a backup.", console -> new RestoreCommand()))),
           new CommandGroup(
               "Other",
               List.of(

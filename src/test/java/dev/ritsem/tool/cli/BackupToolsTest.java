@@ -174,7 +174,9 @@ class BackupToolsTest extends BackedUpNodes {
     assertThat(refused.out()).contains("records expire by retention.ms");
     assertThat(refused.err()).contains("--set retention.ms=-1", "--allow-expiry");
 
-    assertThat(restore(target, "--set", "retention.ms=-1", "--yes").err()).contains("Restored");
+    assertThat(restore(target, "--set", "retention.ms=-1", "--yes", "-o", "json").out())
+        .startsWith("{")
+        .contains("\"restored\"");
     assertThat(topics(target, "--describe", "--topic", "orders").out()).contains("retention.ms=-1");
   }
 

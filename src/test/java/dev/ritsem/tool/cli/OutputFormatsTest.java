@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
 @RitsemTest
 class OutputFormatsTest {
   /** Commands that run only in the foreground and display their progress. */
-  private static final Set<String> FOREGROUND = Set.of("mirror", "demo");
+  private static final Set<String> FOREGROUND = Set.of("mirror", "demo", "backup run");
 
   /**
    * Commands that write a data stream whose format is defined by the shell, by Strimzi and by

@@ -4,6 +4,8 @@ import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
+import dev.ritsem.tool.cli.output.JsonObject;
+import dev.ritsem.tool.cli.output.OutputOption;
 import dev.ritsem.wire.calls.BackupMessages;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.ClusterClient;
@@ -23,6 +25,7 @@ final class BackupForgetCommand extends RitsemCommand {
   private String location = "";
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Override
   public Integer call() {
@@ -36,9 +39,13 @@ final class BackupForgetCommand extends RitsemCommand {
                   RitsemCalls.FORGET_BACKUP,
                   new BackupMessages.BackupLocation(known)));
     }
-    PrintWriter out = out();
-    out.printf("The cluster no longer monitors %s.%n", known);
-    out.flush();
+    if (output.isTable()) {
+      PrintWriter out = out();
+      out.printf("The cluster no longer monitors %s.%n", known);
+      out.flush();
+    } else {
+      output.print(new JsonObject().with("location", known).with("result", "forgotten"));
+    }
     return ExitCode.OK;
   }
 }

@@ -37,7 +37,7 @@ final class BackupRunCommand extends RitsemCommand {
       names = "--to",
       paramLabel = "LOCATION",
       required = true,
-      description = "s3://BUCKET/PREFIX, or a directory that exists.")
+      description = "The backup: s3://BUCKET/PREFIX, or a directory that exists.")
   private String location = "";
 
   @Option(

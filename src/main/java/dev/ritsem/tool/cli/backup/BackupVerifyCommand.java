@@ -5,6 +5,7 @@ import dev.ritsem.broker.backup.restore.PointContent;
 import dev.ritsem.client.internal.diagnostics.Quantities;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.RitsemCommand;
+import dev.ritsem.tool.cli.output.OutputOption;
 import dev.ritsem.tool.cli.output.Plural;
 import dev.ritsem.tool.cli.output.Progress;
 import java.io.PrintWriter;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Mixin;
     })
 final class BackupVerifyCommand extends RitsemCommand {
   @Mixin private PointOptions point = new PointOptions();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Override
   public Integer call() {
@@ -33,7 +35,7 @@ final class BackupVerifyCommand extends RitsemCommand {
   }
 
   private int verify(PointContent content, BackupThreads threads) {
-    PrintWriter out = out();
+    PrintWriter out = output.isTable() ? out() : err();
     PointOptions.describe(content.point(), threads.nowMs(), out);
     out.flush();
     long bytes =
@@ -47,6 +49,10 @@ final class BackupVerifyCommand extends RitsemCommand {
         Plural.of(content.snapshot().topics().size(), "topic"),
         Plural.of(content.snapshot().groups().size(), "group"));
     out.flush();
+    if (!output.isTable()) {
+      output.print(
+          PointOptions.json(content.point()).with("bytes", bytes).with("result", "intact"));
+    }
     return ExitCode.OK;
   }
 }

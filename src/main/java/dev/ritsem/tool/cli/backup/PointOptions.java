@@ -9,6 +9,7 @@ import dev.ritsem.broker.backup.restore.PointFinder;
 import dev.ritsem.client.internal.diagnostics.Quantities;
 import dev.ritsem.tool.cli.command.ExitCode;
 import dev.ritsem.tool.cli.command.ToolException;
+import dev.ritsem.tool.cli.output.JsonObject;
 import dev.ritsem.tool.cli.output.Progress;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -86,6 +87,14 @@ final class PointOptions {
                     .map(point -> "the last intact restore point is --at " + point.time())
                     .orElse("no earlier restore point is intact")),
         damage);
+  }
+
+  static JsonObject json(BackupEntry point) {
+    return new JsonObject()
+        .with("point", point.time().toString())
+        .with("clusterId", point.clusterId())
+        .with("wholeTransactions", point.isAtomic())
+        .with("problems", point.problems());
   }
 
   /** What a point is, in a few lines. */

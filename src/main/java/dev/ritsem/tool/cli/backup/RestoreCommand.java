@@ -16,6 +16,7 @@ import dev.ritsem.tool.cli.command.RitsemCommand;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
+import dev.ritsem.tool.cli.output.OutputOption;
 import dev.ritsem.tool.cli.output.Plural;
 import dev.ritsem.tool.cli.output.Progress;
 import dev.ritsem.tool.cli.output.TextTable;
@@ -98,6 +99,7 @@ public final class RestoreCommand extends RitsemCommand {
   private boolean agreed;
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Override
   public Integer call() {
@@ -113,6 +115,15 @@ public final class RestoreCommand extends RitsemCommand {
             show(plan, threads.nowMs());
             requireConsent(plan);
             restore(plan, new ClusterRestore(plan, session.cluster(), threads, session::notice));
+            if (!output.isTable()) {
+              output.print(
+                  PointOptions.json(content.point())
+                      .with(
+                          "topics",
+                          plan.topics().stream().map(topic -> topic.restored().name()).toList())
+                      .with("bytes", plan.sizeInBytes())
+                      .with("result", "restored"));
+            }
             return ExitCode.OK;
           });
     }
@@ -146,7 +157,7 @@ public final class RestoreCommand extends RitsemCommand {
   }
 
   private void show(RestorePlan plan, long nowMs) {
-    PrintWriter out = out();
+    PrintWriter out = output.isTable() ? out() : err();
     PointOptions.describe(plan.content().point(), nowMs, out);
     out.println();
     TextTable table = new TextTable(List.of("TOPIC", "PARTITIONS", "REPLICAS", "SIZE", "NOTE"));

@@ -164,11 +164,11 @@ final class Ritsem extends RitsemCommand {
                   new Member(
                       "takeover", "Take over Kafka's data.", console -> new TakeoverCommand()),
                   new Member(
+                      "link", "Copy topics with equal offsets.", console -> new LinkCommand()),
+                  new Member(
                       "release-to-kafka",
                       "Hand the data back to Kafka.",
                       console -> new ReleaseCommand()),
-                  new Member(
-                      "link", "Copy topics with equal offsets.", console -> new LinkCommand()),
                   new Member("mirror", "Mirror another cluster.", console -> new MirrorCommand()),
                   new Member("backup", "Back up a cluster.", console -> new BackupCommand()),
                   new Member(

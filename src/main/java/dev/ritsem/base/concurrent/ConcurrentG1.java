@@ -34,17 +34,12 @@ final class ConcurrentG1 {
   }
 
   /**
-   * Causes young collections until they free no more of the old generation. An idle node would not
-   * have any for hours, and the JVM has no call that requests one.
+   * Causes those young collections. An idle node would not have any for hours, and the JVM has no
+   * call that requests one. One that frees nothing of the old generation need not be the last.
    */
-  static void compact(MemoryPoolMXBean oldGeneration) {
-    fillYoungGeneration();
-    for (int done = 1; done < YOUNG_COLLECTIONS_MAX; done++) {
-      long before = oldGeneration.getUsage().getUsed();
+  static void compact() {
+    for (int done = 0; done < YOUNG_COLLECTIONS_MAX; done++) {
       fillYoungGeneration();
-      if (oldGeneration.getUsage().getUsed() >= before) {
-        return;
-      }
     }
   }
 

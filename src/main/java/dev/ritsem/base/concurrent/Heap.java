@@ -32,9 +32,9 @@ public interface Heap {
         @Override
         public void collect() {
           System.gc();
-          ManagementFactory.getMemoryPoolMXBeans().stream()
-              .filter(ConcurrentG1::manages)
-              .forEach(ConcurrentG1::compact);
+          if (ManagementFactory.getMemoryPoolMXBeans().stream().anyMatch(ConcurrentG1::manages)) {
+            ConcurrentG1.compact();
+          }
         }
       };
 

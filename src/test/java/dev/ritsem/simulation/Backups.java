@@ -417,6 +417,10 @@ final class Backups extends MirrorChecks {
   }
 
   private @Nullable String lackOfLastPoint() {
+    if (over.isDone()) {
+      // A request that was still under way may have added a batch since.
+      return null;
+    }
     if (points.isEmpty()) {
       return "the backup has no complete point";
     }

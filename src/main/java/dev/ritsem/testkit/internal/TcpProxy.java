@@ -15,7 +15,7 @@ public final class TcpProxy implements AutoCloseable {
   private static final int BACKLOG = 256;
 
   private final ServerSocket serverSocket;
-  private final InetSocketAddress behind;
+  private volatile InetSocketAddress behind;
   private final DirectionChoice directions;
   private final Set<Relay> relays = ConcurrentHashMap.newKeySet();
 
@@ -63,6 +63,12 @@ public final class TcpProxy implements AutoCloseable {
   /** Resets all connections; new ones are forwarded as before. */
   public void resetConnections() {
     relays.forEach(Relay::abort);
+  }
+
+  /** Forwards new connections to another address, and resets the others. */
+  public void forwardTo(InetSocketAddress other) {
+    behind = other;
+    resetConnections();
   }
 
   private void accept() {

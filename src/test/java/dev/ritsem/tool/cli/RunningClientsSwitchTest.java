@@ -24,7 +24,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,15 +33,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RunningClientsSwitchTest extends LinkedNodes {
   private static final int RECORDS = 400;
 
-  private @Nullable TcpProxy address;
-
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
   void noRecordIsLostOrRepeated(String protocol) throws Exception {
-    String bootstrap = pointAt(source);
+    TcpProxy address =
+        new TcpProxy(
+            0,
+            addressOf(source),
+            accepted ->
+                Optional.of(new TcpProxy.Directions(new ProxyDirection(), new ProxyDirection())));
+    String bootstrap = "127.0.0.1:" + address.port();
     create();
     List<String> consumed = new ArrayList<>();
-    try (KafkaProducer<String, String> producer =
+    try (address;
+        KafkaProducer<String, String> producer =
             new KafkaProducer<>(common(bootstrap), new StringSerializer(), new StringSerializer());
         KafkaConsumer<String, String> consumer = consumer(bootstrap, protocol)) {
       send(producer, 0, RECORDS / 2).getLast().get();
@@ -51,7 +55,7 @@ class RunningClientsSwitchTest extends LinkedNodes {
 
       assertThat(link("switch", "east").exitCode()).isZero();
       List<Future<RecordMetadata>> behindFence = send(producer, RECORDS / 2, RECORDS);
-      pointAt(target);
+      address.forwardTo(addressOf(target));
       source.close();
 
       for (Future<RecordMetadata> sent : behindFence) {
@@ -65,8 +69,6 @@ class RunningClientsSwitchTest extends LinkedNodes {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> consumed.add(record.value()));
             return committedAt(target) == RECORDS;
           });
-    } finally {
-      Objects.requireNonNull(address).close();
     }
 
     assertThat(read(target))
@@ -78,20 +80,9 @@ class RunningClientsSwitchTest extends LinkedNodes {
         .allMatch(value -> Integer.parseInt(value) >= RECORDS / 2);
   }
 
-  private String pointAt(StartedNode node) {
-    TcpProxy before = address;
-    if (before != null) {
-      before.close();
-    }
-    BrokerAddress behind = BrokerAddress.parseList(node.bootstrapServers()).getFirst();
-    TcpProxy proxy =
-        new TcpProxy(
-            before == null ? 0 : before.port(),
-            new InetSocketAddress(behind.host(), behind.port()),
-            accepted ->
-                Optional.of(new TcpProxy.Directions(new ProxyDirection(), new ProxyDirection())));
-    address = proxy;
-    return "127.0.0.1:" + proxy.port();
+  private static InetSocketAddress addressOf(StartedNode node) {
+    BrokerAddress address = BrokerAddress.parseList(node.bootstrapServers()).getFirst();
+    return new InetSocketAddress(address.host(), address.port());
   }
 
   private static Map<String, Object> common(String bootstrap) {

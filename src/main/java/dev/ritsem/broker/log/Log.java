@@ -163,7 +163,7 @@ public final class Log implements Checkpointed {
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();
     this.highWatermark = loaded.highWatermark();
-    this.changedSinceOpen = !state.cleanShutdown();
+    this.changedSinceOpen = !state.isFlushedUpTo(logEndOffset);
     producers.logStartsAt(logStartOffset);
     producers.highWatermarkMoved(highWatermark);
     this.view = newView();

@@ -172,4 +172,21 @@ class LogFlushTest {
     // empty, and there are no producers.
     assertThat(disk.forces() - forces).isEqualTo(5);
   }
+
+  /** A backup can bring back the mark of an earlier clean shutdown. */
+  @Test
+  void recordsBeyondTheRecoveryPointAreFlushedWhateverTheShutdownMarkSays() {
+    append(30);
+    disk.killProcess();
+    Path directory = log.directory();
+
+    Log reopened = Log.open(disk, directory, ID, config, clock, new OpenState(true, 0, 0, 0));
+    assertThat(reopened.flushDue()).as("closed segments wait for a flush").isTrue();
+    reopened.close();
+
+    assertThat(reopened.recoveryPoint()).isEqualTo(30);
+    Log afterPowerLoss =
+        Log.open(disk.durableCopy(), directory, ID, config, clock, OpenState.UNKNOWN);
+    assertThat(afterPowerLoss.view().logEndOffset()).isEqualTo(30);
+  }
 }

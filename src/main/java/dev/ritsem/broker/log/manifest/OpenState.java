@@ -56,6 +56,14 @@ public record OpenState(
         false, recoveryPoint, logStartOffset, highWatermark, manifest, leaderEpochMax);
   }
 
+  /**
+   * Whether all files of a log with this end are on the disk. The mark of a clean shutdown does not
+   * prove that alone, because a backup can bring back an old one.
+   */
+  public boolean isFlushedUpTo(long logEndOffset) {
+    return cleanShutdown && recoveryPoint >= logEndOffset;
+  }
+
   /** Whether the journal knows that the replica has been a leader or a follower. */
   public boolean hasHadRole() {
     return leaderEpochMax != Integer.MAX_VALUE;

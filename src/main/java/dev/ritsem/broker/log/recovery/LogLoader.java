@@ -342,7 +342,7 @@ public final class LogLoader {
    * A segment is only known to be flushed with all that belongs to it if the next one is, partly.
    */
   private long closedUpTo() {
-    if (state.cleanShutdown()) {
+    if (state.isFlushedUpTo(logEndOffset)) {
       return segments.getLast().baseOffset();
     }
     return segments.get(floor(state.recoveryPoint() - 1)).baseOffset();

@@ -59,7 +59,9 @@ final class ClusterHold {
       // Apache Kafka cannot hold commits, which is no problem of a single point.
     } catch (KafkaException e) {
       problems.add(NOT_ATOMIC + "commits could not be held: " + e.getMessage());
-      // It fails at the brokers that hold nothing.
+    }
+    if (!isHeld) {
+      // Some brokers may hold commits. It fails at the others.
       var _ = atAll(RitsemCalls.RELEASE_COMMITS);
     }
   }

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.diagnostics;
 
+import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.admin.Health.Problem;
 import dev.ritsem.client.admin.Health.Status;
 import dev.ritsem.wire.calls.BackupMessages.BackupsReport;
@@ -7,10 +8,15 @@ import dev.ritsem.wire.calls.BackupStatus;
 import dev.ritsem.wire.calls.RitsemCalls;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
 
 /** The age of each backup's last restore point, and unfinished restores. */
 final class BackupProblems {
@@ -31,18 +37,39 @@ final class BackupProblems {
                 .map(broker ->
                     reader
                         .callOne(broker, RitsemCalls.DESCRIBE_BACKUPS, new RitsemCalls.Empty())
-                        .thenApply(report -> Map.of(broker, report)))
+                        .handle((report, failure) -> Map.of(broker, new Reply(report, failure))))
                 .toList())
-        .thenApply(reports ->
-            reports.values().stream()
-                .max(
-                    Comparator.comparingLong(report ->
-                        report.backups().stream()
-                            .mapToLong(BackupStatus::pointMs)
-                            .max()
-                            .orElse(-1)))
-                .map(BackupProblems::of)
-                .orElse(List.of()));
+        .thenApply(replies -> of(replies.values()));
+  }
+
+  /** A broker's report, or why there is none. */
+  record Reply(@Nullable BackupsReport report, @Nullable Throwable failure) {}
+
+  static List<Problem> of(Collection<Reply> replies) {
+    return replies.stream()
+        .flatMap(reply -> Stream.ofNullable(reply.report()))
+        .max(Comparator.comparingLong(BackupProblems::newestPointMs))
+        .map(BackupProblems::of)
+        .orElseGet(() -> unknown(replies));
+  }
+
+  private static long newestPointMs(BackupsReport report) {
+    return report.backups().stream().mapToLong(BackupStatus::pointMs).max().orElse(-1);
+  }
+
+  /** A missing permission is reported with the disks, which need the same. */
+  private static List<Problem> unknown(Collection<Reply> replies) {
+    return replies.stream()
+        .flatMap(reply -> Stream.ofNullable(reply.failure()))
+        .map(CompletionCause::of)
+        .filter(cause ->
+            !(cause instanceof UnsupportedVersionException
+                || cause instanceof ClusterAuthorizationException))
+        .limit(1)
+        .map(cause ->
+            HealthRules.unknown(
+                List.of("backups: " + ClusterReader.reason(cause)), /* exceedsHeap= */ false))
+        .toList();
   }
 
   static List<Problem> of(BackupsReport report) {

@@ -473,7 +473,7 @@ public final class HealthRules {
     }
   }
 
-  private static Problem unknown(List<String> subjects, boolean exceedsHeap) {
+  static Problem unknown(List<String> subjects, boolean exceedsHeap) {
     return problem(
         Status.UNKNOWN,
         "unknown",

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.base.concurrent.BlockingWaits;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.time.Clock;
+import dev.ritsem.base.time.ClockAndRandomness;
+import dev.ritsem.base.time.SystemClock;
 import dev.ritsem.broker.backup.write.BackupOptions;
 import dev.ritsem.broker.backup.write.BackupParts;
 import dev.ritsem.broker.backup.write.BackupProcess;
@@ -12,6 +15,7 @@ import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.tool.cli.ToolRun;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,9 +49,14 @@ public final class RunningBackup implements AutoCloseable {
   }
 
   public RunningBackup(String servers, Path directory, BackupOptions options) {
+    this(servers, directory, options, SystemClock.INSTANCE);
+  }
+
+  public RunningBackup(String servers, Path directory, BackupOptions options, Clock clock) {
     this.connection = AdminConnection.open(Map.of("bootstrap.servers", servers));
     BackupThreads threads =
-        new BackupThreads(BackupThreads.ofProcess().sources(), pool, BlockingWaits.BLOCKING);
+        new BackupThreads(
+            ClockAndRandomness.of(clock, new SecureRandom()), pool, BlockingWaits.BLOCKING);
     BackupArchive archive =
         new BackupArchive(
             TierStorages.at(directory.toString(), Settings.defaults(), threads.sources()),

@@ -3,19 +3,26 @@ package dev.ritsem.tool.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.backup.RunningBackup;
 import dev.ritsem.broker.backup.write.BackupOptions;
 import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.StartedNode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -246,5 +253,123 @@ class BackupProcessTest extends BackedUpNodes {
                 .exitCode())
         .isZero();
     assertThatThrownBy(() -> backUp().close()).hasMessageContaining("--backup");
+  }
+
+  @Test
+  void aClockThatWasAheadHidesNoLaterPoint() throws Exception {
+    Clock ahead =
+        new Clock() {
+          @Override
+          public long nowMs() {
+            return System.currentTimeMillis() + Duration.ofDays(1).toMillis() / 2;
+          }
+
+          @Override
+          public long nanoTime() {
+            return System.nanoTime();
+          }
+        };
+    write(source, "first");
+    try (RunningBackup wrong =
+        new RunningBackup(source.bootstrapServers(), store, RunningBackup.FAST, ahead)) {
+      wrong.nextPoint();
+    }
+
+    try (RunningBackup right = backUp()) {
+      Patience.await(
+          () -> right.log().stream().anyMatch(line -> line.startsWith("Generation 2: complete")));
+      write(source, "second");
+      right.nextPoint();
+      right.nextPoint();
+    }
+
+    assertThat(restore(target, "--at", Instant.now().toString(), "--yes").err())
+        .contains("Restored");
+    assertThat(read(target)).containsExactly("0=first", "1=second");
+  }
+
+  @Test
+  void aShareGroupContinuesAtItsStartOffset() throws Exception {
+    write(source, "done");
+    write(source, "open");
+    try (Admin from = admin(source);
+        Admin to = admin(target)) {
+      from.alterShareGroupOffsets("workers", Map.of(ORDERS, 1L)).all().get();
+      takePoint();
+
+      assertThat(restore(target, "--yes").err()).contains("Restored");
+
+      assertThat(
+              to.listShareGroupOffsets(Map.of("workers", new ListShareGroupOffsetsSpec()))
+                  .partitionsToOffsetInfo("workers")
+                  .get()
+                  .values())
+          .map(SharePartitionOffsetInfo::startOffset)
+          .containsExactly(1L);
+    }
+  }
+
+  @Test
+  void aRestoredDelayTopicDeliversNothingTwice() throws Exception {
+    ToolRun.at(
+        source.bootstrapServers(),
+        "",
+        "configs",
+        "--alter",
+        "--topic",
+        "orders",
+        "--add-config",
+        "ritsem.delayed.delivery.enable=true");
+    topics(source, "--create", "--topic", "orders.delayed");
+    deliver(source, "before");
+    takePoint();
+
+    assertThat(restore(target, "--yes").err()).contains("Restored 2 topics");
+    deliver(target, "after");
+
+    assertThat(read(target)).containsExactly("0=before", "1=after");
+  }
+
+  private static void deliver(StartedNode node, String value) throws Exception {
+    try (KafkaProducer<String, String> producer = producer(node, Map.of())) {
+      producer.send(new ProducerRecord<>("orders.delayed", 0, null, value)).get();
+    }
+    Patience.await(() -> read(node).stream().anyMatch(record -> record.endsWith(value)));
+  }
+
+  @Test
+  void onlyAnAdministratorRestoresASecuredCluster() throws Exception {
+    write(source, "first");
+    takePoint();
+    target.close();
+    target =
+        StartedNode.withLogin(
+            Map.of("admin", "admin", "guest", "guest"), "super.users=User:ANONYMOUS;User:admin");
+
+    assertThat(restoreAs("guest").exitCode()).isNotZero();
+    assertThat(topics(target, "--list").out()).doesNotContain("orders");
+    assertThat(restoreAs("admin").err()).contains("Restored 1 topic");
+    assertThat(read(target)).containsExactly("0=first");
+  }
+
+  private ToolRun restoreAs(String user) throws IOException {
+    Path login =
+        Files.writeString(
+            directory.resolve(user + ".properties"),
+            """
+            security.protocol=SASL_PLAINTEXT
+            sasl.mechanism=PLAIN
+            sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="%s" password="%s";
+            """
+                .formatted(user, user));
+    return ToolRun.at(
+        "localhost:" + target.port("CLIENTS"),
+        "",
+        "restore",
+        "--from",
+        store.toString(),
+        "--command-config",
+        login.toString(),
+        "--yes");
   }
 }

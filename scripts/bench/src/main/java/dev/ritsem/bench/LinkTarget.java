@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
 
 /** A second Ritsem cluster with as many nodes, which copies from the measured one. */
 final class LinkTarget implements AutoCloseable {
@@ -18,6 +20,11 @@ final class LinkTarget implements AutoCloseable {
     control("format");
     control("start");
     bootstrap = control("bootstrap");
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+      admin.describeCluster().nodes().get();
+    } catch (ExecutionException e) {
+      throw new IOException("the second cluster has not started", e);
+    }
   }
 
   private static String control(String verb) throws IOException, InterruptedException {

@@ -285,7 +285,12 @@ final class ClusterObserver {
 
   /** Applies the retention to a log. */
   void expire(CommittedLog log) {
-    log.expire(MachineClock.START_MS + scheduler.nowMs() + 2L * scenario.clockOffsetMsMax());
+    log.expire(latestClockMs());
+  }
+
+  /** The time of the clock that is furthest ahead. */
+  long latestClockMs() {
+    return MachineClock.START_MS + scheduler.nowMs() + 2L * scenario.clockOffsetMsMax();
   }
 
   /** A broker has stopped in order. It need not have opened the files of a former replica. */

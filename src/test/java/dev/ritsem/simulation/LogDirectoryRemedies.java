@@ -4,7 +4,9 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.broker.log.SimulatedDisk;
 import dev.ritsem.broker.log.directory.LogDirectory;
 import dev.ritsem.broker.metadata.broker.BrokersImage;
+import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.PartitionRegistration;
+import dev.ritsem.broker.metadata.topic.TopicsImage;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -103,16 +105,12 @@ final class LogDirectoryRemedies {
 
   /** Whether the broker's replica is offline, and the last one in sync. */
   private static boolean isAwaited(Cluster cluster, BrokerId broker) {
-    ClusterObserver observer = cluster.observer();
-    BrokersImage brokers = BrokersImage.of(observer.image());
-    for (ObservedPartition partition : observer.partitions()) {
-      PartitionRegistration registration = observer.registration(partition);
-      if (registration.isr().equals(List.of(broker))
-          && brokers.mayLead(broker)
-          && !registration.isOnline(broker, brokers)) {
-        return true;
-      }
-    }
-    return false;
+    ClusterImage image = cluster.observer().image();
+    BrokersImage brokers = BrokersImage.of(image);
+    // Not only the clients' topics, but also mirrors.
+    return brokers.mayLead(broker)
+        && TopicsImage.of(image).all().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .anyMatch(one -> one.isr().equals(List.of(broker)) && !one.isOnline(broker, brokers));
   }
 }

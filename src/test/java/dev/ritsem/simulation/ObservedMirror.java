@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * and believes nothing that the link reports about itself.
  */
 final class ObservedMirror {
+  /** Far more than any simulation writes. */
+  private static final long OFFSETS_MAX = 1 << 20;
+
   private final Cluster cluster;
   private final TopicIdPartition id;
   private final CommittedLog source;
@@ -232,6 +235,8 @@ final class ObservedMirror {
     BitSet offsets = new BitSet();
     batches.stream()
         .flatMap(batch -> batch.records().stream())
+        // No checksum covers a base offset, so a flipped bit can give it any value.
+        .filter(record -> record.offset() >= 0 && record.offset() < OFFSETS_MAX)
         .forEach(record -> offsets.set((int) record.offset()));
     return offsets;
   }
@@ -247,6 +252,9 @@ final class ObservedMirror {
     if (isPromoted()) {
       // Its retention goes on after the source's topic is deleted.
       cluster.observer().expire(source);
+    } else {
+      // So does the compaction of any mirror.
+      source.expireDeletions(cluster.observer().latestClockMs());
     }
     for (BrokerId broker : cluster.brokers()) {
       // A power loss can tear a header, which the recovery then cuts off.

@@ -212,13 +212,18 @@ public final class CommittedLog {
   /** Applies the retention settings, with the time of the clock that is furthest ahead. */
   public void expire(long nowMs) {
     latestMs = nowMs;
+    expireDeletions(nowMs);
+    while (expired < batches.size() && hasExpired(batches.get(expired), nowMs)) {
+      retainedBytes -= batches.get(expired++).sizeInBytes();
+    }
+  }
+
+  /** The part of that which concerns tombstones and markers. */
+  public void expireDeletions(long nowMs) {
     while (cleanup.compacts()
         && purgeable < batches.size()
         && nowMs - batches.get(purgeable).timestampMs() >= horizons.deleteRetentionMs()) {
       releaseDeletions(batches.get(purgeable++));
-    }
-    while (expired < batches.size() && hasExpired(batches.get(expired), nowMs)) {
-      retainedBytes -= batches.get(expired++).sizeInBytes();
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.simulation.invariant;
 
 import dev.ritsem.base.BrokerId;
+import dev.ritsem.broker.log.manifest.LogManifest;
 import dev.ritsem.broker.metadata.image.ClusterImage;
 import dev.ritsem.broker.metadata.topic.LogReport;
 import dev.ritsem.broker.metadata.topic.PartitionRecovery;
@@ -92,8 +93,18 @@ public final class NoFalseAlarms implements Invariant {
   }
 
   private boolean isAlarm(LogReport report, String partition) {
-    return startedOver.contains(new Replica(report.broker(), partition))
+    return startedOver.contains(new Replica(report.broker(), partition)) || doubtsEmptyLog(report)
         ? report.isDamaged() || report.diverged() != null
         : report.isSuspect();
+  }
+
+  /**
+   * If a crash follows the deletion of all records before that is journaled, nothing tells whether
+   * unflushed ones had followed. The replica must ask for a comparison, and claims no lost offsets.
+   */
+  private static boolean doubtsEmptyLog(LogReport report) {
+    return report.requiredEnd() == LogManifest.UNKNOWN_END
+        && report.startOffset() > 0
+        && report.startOffset() == report.endOffset();
   }
 }

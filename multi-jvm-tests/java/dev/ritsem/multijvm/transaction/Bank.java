@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -104,9 +105,14 @@ final class Bank {
     Map<String, Integer> booked = new HashMap<>();
     records(restored)
         .forEach((partition, records) -> {
-          assertThat(Clients.at(partition, originals).subList(0, records.size()))
-              .as("%s", partition)
-              .isEqualTo(records);
+          List<String> original = Clients.at(partition, originals);
+          if (partition.topic().equals(orders.name())) {
+            assertThat(records).as("%s", partition).isEqualTo(original.subList(0, records.size()));
+          } else {
+            // An open transaction may lie before a committed one. The books show that no other is
+            // missing.
+            assertThat(records).as("%s", partition).allMatch(Set.copyOf(original)::contains);
+          }
           for (String record : records) {
             String[] offsetAndText = record.split("=", 2);
             if (!partition.topic().equals(orders.name())) {

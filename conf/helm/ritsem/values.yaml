@@ -25,6 +25,36 @@ insecure: false
 
 # Allows several nodes on one Kubernetes host, for a trial. Losing that host can then lose all replicas of a partition.
 allowSharedHosts: false
+# The pods are spread evenly over the zones. With true, a pod remains Pending rather than joining a zone that has more.
+requireZones: false
+
+# Access for clients outside Kubernetes, with one Service for each pod.
+external:
+  # LoadBalancer or NodePort. Empty for no access.
+  type: ""
+  # The name under which clients reach a pod. {N} stands for the pod's number, as in kafka-{N}.example.com.
+  host: ""
+  # Pod N has this port plus N.
+  firstPort: 30094
+  # For the Services; {N} is replaced here too.
+  annotations: {}
+
+networkPolicy:
+  enabled: true
+  # Who may use Kafka's protocol, as the "from" of an ingress rule. Empty for everyone.
+  clients: []
+  # The same for the console, the metrics and the HTTP APIs.
+  httpClients: []
+
+# Resources for the Prometheus operator.
+monitoring:
+  enabled: false
+  # Required with tlsSecret: a Secret with the keys username and password.
+  secret: ""
+  # The text of the alerting rules. Set it with --set-file monitoring.alerts=conf/monitoring/alerts.yml.
+  alerts: ""
+  # Those by which your Prometheus selects its resources.
+  labels: {}
 
 heap: -Xms256m -Xmx1g
 # More environment variables. Use KAFKA_* variables with secretKeyRef for settings that are passwords.
@@ -41,8 +71,10 @@ storage:
   # Defaults to the cluster's default storage class.
   className: ""
 
-# RollingUpdate waits for each node to be ready, but not for its replicas to catch up. With OnDelete, you restart the pods yourself.
+# With OnDelete, you restart the pods yourself.
 updateStrategy: RollingUpdate
+# How long a pod that is deleted, evicted or updated keeps its node running while "ritsem can-restart" says no.
+restartWaitSeconds: 3600
 
 podAnnotations: {}
 nodeSelector: {}
@@ -52,6 +84,8 @@ tolerations: []
 backup:
   # s3://BUCKET/PREFIX, or /backup with claimName. Empty for no backup.
   to: ""
+  # Restores from that location with a Job, instead of backing up to it. The options are then those of "ritsem restore".
+  restore: false
   # An existing PersistentVolumeClaim, which is mounted at /backup.
   claimName: ""
   # Required with tlsSecret: a Secret with client.properties and the files that it names, mounted at /etc/ritsem/backup.

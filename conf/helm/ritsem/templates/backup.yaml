@@ -6,8 +6,17 @@
 {{- if not (or (hasPrefix "s3://" .to) .claimName) }}
 {{- fail "a backup to a directory requires backup.claimName" }}
 {{- end }}
-{{- /* Not the labels of the nodes, which their services and their disruption budget select. */}}
-{{- $labels := dict "app.kubernetes.io/name" "ritsem-backup" "app.kubernetes.io/instance" $.Release.Name | toJson }}
+{{- $labels := include "ritsem.backupLabels" $ }}
+{{- if .restore }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $.Release.Name }}-restore
+  labels: {{ $labels }}
+spec:
+  # The first attempts may come before the nodes are ready. A later one resumes where the last has ended.
+  backoffLimit: 10
+{{- else }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -19,37 +28,31 @@ spec:
   strategy: {type: Recreate}
   selector:
     matchLabels: {{ $labels }}
+{{- end }}
   template:
     metadata:
       labels: {{ $labels }}
     spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false
+      {{- include "ritsem.pod" $ | nindent 6 }}
+      restartPolicy: {{ .restore | ternary "Never" "Always" }}
       {{- with .serviceAccountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
-      imagePullSecrets: {{ toJson $.Values.image.pullSecrets }}
-      nodeSelector: {{ toJson $.Values.nodeSelector }}
-      tolerations: {{ toJson $.Values.tolerations }}
       containers:
         - name: backup
-          image: "{{ $.Values.image.repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}"
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
+          {{- include "ritsem.container" $ | nindent 10 }}
           command:
             - ritsem
+            {{- if .restore }}
+            - restore
+            - --from={{ .to }}
+            - --yes
+            {{- else }}
             - backup
             - run
             - --to={{ .to }}
-            - --bootstrap-server={{ $.Release.Name }}-0.{{ include "ritsem.domain" $ }}:9092
-              {{- range untilStep 1 (int $.Values.voters) 1 }},{{ $.Release.Name }}-{{ . }}.{{ include "ritsem.domain" $ }}:9092{{ end }}
+            {{- end }}
+            - --bootstrap-server={{ include "ritsem.bootstrapServers" $ }}
             {{- if $.Values.tlsSecret }}
             - --command-config=/etc/ritsem/backup/client.properties
             {{- end }}
@@ -59,6 +62,7 @@ spec:
           env: {{ toJson .env }}
           resources: {{ toJson .resources }}
           volumeMounts:
+            - {name: tmp, mountPath: /tmp}
             {{- if .secret }}
             - {name: secret, mountPath: /etc/ritsem/backup, readOnly: true}
             {{- end }}
@@ -66,6 +70,7 @@ spec:
             - {name: backup, mountPath: /backup}
             {{- end }}
       volumes:
+        - {name: tmp, emptyDir: {}}
         {{- with .secret }}
         - name: secret
           secret: {secretName: {{ quote . }}, defaultMode: 0440}

@@ -6,3 +6,4 @@ metadata:
 data:
   server.properties: |
     {{- include "ritsem.properties" . | nindent 4 }}
+  {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}

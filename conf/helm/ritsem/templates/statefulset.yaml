@@ -25,20 +25,15 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      automountServiceAccountToken: false
-      # Otherwise a Service named kafka sets variables that look like settings.
-      enableServiceLinks: false
-      # A stopping node first hands over its leaderships.
-      terminationGracePeriodSeconds: 120
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
-      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
-      nodeSelector: {{ toJson .Values.nodeSelector }}
-      tolerations: {{ toJson .Values.tolerations }}
+      {{- include "ritsem.pod" . | nindent 6 }}
+      # After the wait for a safe restart, a stopping node hands over its leaderships.
+      terminationGracePeriodSeconds: {{ add .Values.restartWaitSeconds 180 }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ .Values.requireZones | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          labelSelector:
+            matchLabels: {{ include "ritsem.labels" . }}
       affinity:
         podAntiAffinity:
           {{- if .Values.allowSharedHosts }}
@@ -56,26 +51,25 @@ spec:
           {{- end }}
       containers:
         - name: ritsem
-          image: "{{ required "image.repository is required" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
-          command:
-            - bash
-            - -c
-            - |
-              host=$POD.{{ include "ritsem.domain" . }}
-              export KAFKA_NODE_ID=$((${POD##*-} + 1))
-              export KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://$host:9092
-              export KAFKA_RITSEM_CLUSTER_ADDRESS=$host:9093
-              # DNS can lag behind a new pod, and the node binds to this name. The startup probe bounds the wait.
-              until getent ahosts "$host" | grep -qwF "$POD_IP"; do sleep 1; done
-              exec /etc/kafka/docker/run
+          {{- include "ritsem.container" . | nindent 10 }}
+          command: [bash, /mnt/shared/config/start]
+          lifecycle:
+            preStop:
+              exec: {command: [bash, /mnt/shared/config/await-safe-restart]}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            - name: ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            - {name: DOMAIN, value: {{ include "ritsem.domain" . }}}
+            - {name: VOTERS, value: {{ include "ritsem.bootstrapServers" . | quote }}}
+            - {name: RESTART_WAIT_SECONDS, value: {{ int .Values.restartWaitSeconds | quote }}}
+            {{- if .Values.external.type }}
+            - {name: EXTERNAL_HOST, value: {{ required "external.host is required with external.type" .Values.external.host | quote }}}
+            - {name: EXTERNAL_FIRST_PORT, value: {{ int .Values.external.firstPort | quote }}}
+            {{- end }}
             - {name: KAFKA_HEAP_OPTS, value: {{ quote .Values.heap }}}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
@@ -84,28 +78,39 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: cluster, containerPort: 9093}
             - {name: http, containerPort: 8080}
+            {{- if .Values.external.type }}
+            - {name: external, containerPort: 9094}
+            {{- end }}
           resources: {{ toJson .Values.resources }}
           startupProbe:
             httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
             periodSeconds: 2
             failureThreshold: 300
+            terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
             periodSeconds: 10
             failureThreshold: 6
+            # A node that is stuck does not wait for a safe restart.
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             httpGet: {path: /health/ready, port: http, scheme: {{ $scheme }}}
             periodSeconds: 5
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: config, mountPath: /mnt/shared/config}
+            - {name: tmp, mountPath: /tmp}
             {{- if .Values.tlsSecret }}
             # Kubernetes does not update subPath mounts, so renewed certificates require a restart.
             - {name: keys, mountPath: /etc/kafka/secrets/ca.pem, subPath: ca.pem}
             - {name: keys, mountPath: /etc/kafka/secrets/node.properties, subPath: node.properties}
             - {name: keys, mountPath: /etc/kafka/secrets/node.pem, subPathExpr: $(POD).pem}
+            {{- if .Values.external.type }}
+            - {name: keys, mountPath: /etc/kafka/secrets/external.pem, subPathExpr: $(POD).external.pem}
+            {{- end }}
             {{- end }}
       volumes:
+        - {name: tmp, emptyDir: {}}
         - name: config
           configMap: {name: {{ .Release.Name }}}
         {{- with .Values.tlsSecret }}

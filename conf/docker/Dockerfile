@@ -1,8 +1,7 @@
 # An image with the conventions of Apache Kafka's official image: variables, port, volumes, user and start script.
 # The build context is the unpacked archive with Java. See docs/guides/install/container.md.
 #   podman build -f conf/docker/Dockerfile -t ritsem .
-ARG BASE=debian:12-slim
-FROM $BASE
+FROM debian:12-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
 
 # Only these paths, so that data and keys in the same directory stay out of the image.
 COPY runtime /opt/ritsem/runtime

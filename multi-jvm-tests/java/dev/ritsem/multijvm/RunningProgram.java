@@ -80,6 +80,10 @@ public final class RunningProgram {
         .findFirst();
   }
 
+  public long pid() {
+    return process.pid();
+  }
+
   /** Its output so far, on standard output and standard error. */
   public String said() {
     try {

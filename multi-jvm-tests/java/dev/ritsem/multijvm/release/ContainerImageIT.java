@@ -1,6 +1,5 @@
 package dev.ritsem.multijvm.release;
 
-import static dev.ritsem.multijvm.release.Programs.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,17 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** The container image, run alone, as the Compose file's services and as the Helm chart's pods. */
+/** The container image, run alone and as the Compose file's services. */
 @Tag("nightly")
 class ContainerImageIT {
   private static final Duration START_LIMIT = Duration.ofSeconds(90);
@@ -34,8 +30,6 @@ class ContainerImageIT {
   private static Path home = Path.of("");
 
   @RegisterExtension final Containers containers = new Containers();
-
-  @TempDir Path directory;
 
   @BeforeAll
   static void buildImage(@TempDir Path unpacked) throws IOException {
@@ -82,29 +76,6 @@ class ContainerImageIT {
         host -> awaitResponse(host, LOCAL_READINESS));
   }
 
-  @ParameterizedTest(name = "TLS: {0}")
-  @ValueSource(booleans = {false, true})
-  void thePodsOfTheHelmChartFormACluster(boolean tls) throws IOException {
-    HelmChart chart =
-        HelmChart.render("--set=tlsSecret=" + (tls ? "keys" : ""), "--set=insecure=" + !tls);
-    String service = chart.statefulSet().path("serviceName").asText();
-    List<String> hosts =
-        IntStream.range(0, chart.statefulSet().path("replicas").asInt())
-            .mapToObj(pod -> "ritsem-%d.%s.data.svc".formatted(pod, service))
-            .toList();
-    Path config = Files.createDirectory(directory.resolve("config"));
-    Files.writeString(config.resolve("server.properties"), chart.serverProperties());
-    String client = "--bootstrap-server " + hosts.get(2) + ":9092";
-    if (tls) {
-      client += " --command-config " + createSecret(hosts).resolve("admin.properties");
-    }
-    // What fsGroup does to volumes.
-    run("chgrp", "-R", chart.statefulSet().at("/template/spec/securityContext/fsGroup"), directory);
-    run("chmod", "-R", "g+rX", directory);
-
-    checkCluster(hosts, client, host -> startPod(chart, host), host -> awaitProbes(chart, host));
-  }
-
   /** Records survive while a node is stopped, and a new container takes over that node's volume. */
   private void checkCluster(
       List<String> hosts, String client, Consumer<String> start, Consumer<String> awaitReady) {
@@ -123,63 +94,6 @@ class ContainerImageIT {
     containers.exec(first, "timeout 180 ritsem health --watch --exit-when-healthy " + client);
     assertThat(consume(first, client)).containsExactlyInAnyOrder("before", "during");
     hosts.forEach(this::stopGracefully);
-  }
-
-  /** Creates the files of the Secret as the Kubernetes guide does, and returns their directory. */
-  private Path createSecret(List<String> hosts) throws IOException {
-    Path keys = directory.resolve("keys");
-    run(home.resolve("bin/ritsem"), "secure", "init", "--directory", keys, hosts);
-    for (String host : hosts) {
-      Files.copy(keys.resolve("nodes/" + host + "/node.pem"), keys.resolve(pod(host) + ".pem"));
-    }
-    return keys;
-  }
-
-  /** Translates the rendered pod into a container, in place of the kubelet. */
-  private void startPod(HelmChart chart, String host) {
-    List<String> options = new ArrayList<>();
-    options.add("--user=" + chart.statefulSet().at("/template/spec/securityContext/runAsUser"));
-    // For the client's credentials.
-    options.add("--volume=" + directory + ":" + directory + ":ro");
-    Map<String, String> fields =
-        Map.of("metadata.name", pod(host), "status.podIP", containers.address(host));
-    for (JsonNode variable : chart.container().path("env")) {
-      String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
-      options.add(
-          "--env="
-              + variable.path("name").asText()
-              + "="
-              + fields.getOrDefault(field, variable.path("value").asText()));
-    }
-    for (JsonNode mount : chart.container().path("volumeMounts")) {
-      String volume = mount.path("name").asText();
-      String target = mount.path("mountPath").asText();
-      String subPath = mount.path("subPath").asText(mount.path("subPathExpr").asText());
-      Path source = directory.resolve(volume).resolve(subPath.replace("$(POD)", pod(host)));
-      options.add(
-          "--volume="
-              + (volume.equals("data") ? pod(host) + ":" + target : source + ":" + target + ":ro"));
-    }
-    List<String> command = new ArrayList<>();
-    chart.container().path("command").forEach(word -> command.add(word.asText()));
-    containers.start(host, options, command);
-  }
-
-  private void awaitProbes(HelmChart chart, String host) {
-    for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-      JsonNode get = chart.container().path(probe).path("httpGet");
-      awaitResponse(
-          host,
-          "%s://%s:8080%s"
-              .formatted(
-                  get.path("scheme").asText(),
-                  containers.address(host),
-                  get.path("path").asText()));
-    }
-  }
-
-  private static String pod(String host) {
-    return host.substring(0, host.indexOf('.'));
   }
 
   private void awaitResponse(String host, String url) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * the network consists of private namespaces, so the machine's images and firewall are not touched.
  */
 final class Containers implements AfterEachCallback {
-  private static final String IMAGE = "localhost/ritsem";
+  static final String IMAGE = "localhost/ritsem";
   private static final Path STORE = Checkout.root().resolve("target/podman");
 
   /** Podman limits this path to 50 characters. */
@@ -61,7 +61,7 @@ final class Containers implements AfterEachCallback {
         PODMAN,
         "build",
         "--isolation=chroot",
-        "--build-arg=BASE=" + baseImage(directory),
+        "--from=" + baseImage(directory),
         "-f",
         home.resolve("conf/docker/Dockerfile"),
         "-t",
@@ -69,6 +69,14 @@ final class Containers implements AfterEachCallback {
         home);
     run(PODMAN, "image", "prune", "--force");
     return home;
+  }
+
+  /** Writes the image to a file, under these tags. */
+  static void saveImage(Path file, List<String> tags) {
+    List<String> names = tags.stream().map(tag -> IMAGE + ":" + tag).toList();
+    run(PODMAN, "tag", IMAGE, names);
+    run(PODMAN, "save", "--output", file, names);
+    run(PODMAN, "untag", IMAGE, names);
   }
 
   /** The image of {@code -Dritsem.image.base}, or a minimal Debian 12, which needs no registry. */

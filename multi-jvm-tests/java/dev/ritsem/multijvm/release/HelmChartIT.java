@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Helm chart, linted and rendered. {@link ContainerImageIT} starts its pods. */
+/** The Helm chart, linted and rendered. {@link KubernetesIT} installs it. */
 @Tag("nightly")
 class HelmChartIT {
   @BeforeEach

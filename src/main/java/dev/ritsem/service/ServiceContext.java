@@ -12,6 +12,7 @@ import dev.ritsem.broker.http.HttpRoute;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
+import dev.ritsem.wire.calls.NodeLoad;
 import dev.ritsem.wire.calls.RecordedChange;
 import dev.ritsem.wire.calls.RitsemCall;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
@@ -55,6 +56,8 @@ public interface ServiceContext {
   LocalMetadata metadata();
 
   NodeProbes probes();
+
+  NodeLoad load();
 
   /** The brokers with the permissions of this node. The service has to check those of its user. */
   BrokerClient brokers();

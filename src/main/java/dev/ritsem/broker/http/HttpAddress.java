@@ -33,7 +33,16 @@ public record HttpAddress(String host, int port) {
 
   /** The settings of the HTTP server. */
   public static Section section() {
-    return new Section("HTTP", "", List.of(ADDRESS, HttpSites.ORIGINS));
+    return new Section(
+        "HTTP",
+        "",
+        List.of(
+            ADDRESS,
+            HttpSites.ORIGINS,
+            SingleSignOn.CLIENT_ID,
+            SingleSignOn.AUTHORIZATION_URL,
+            SingleSignOn.TOKEN_URL,
+            SingleSignOn.SCOPE));
   }
 
   /** The address in force; empty if the node serves no HTTP. */

@@ -2,12 +2,14 @@ package dev.ritsem.broker.http;
 
 import dev.ritsem.base.Sha256;
 import dev.ritsem.base.config.Settings;
+import dev.ritsem.base.config.SettingsException;
 import dev.ritsem.base.limit.SharedBudget;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.security.ClientProof;
 import dev.ritsem.broker.security.ListenerSecurity;
 import dev.ritsem.broker.security.PasswordLogin;
 import dev.ritsem.broker.security.ScramCredentials;
+import dev.ritsem.broker.security.TokenLogin;
 import dev.ritsem.broker.server.Listener;
 import dev.ritsem.broker.server.SocketServerSettings;
 import java.net.InetAddress;
@@ -43,6 +45,7 @@ public final class HttpLogin implements AutoCloseable {
 
   private static final int REMEMBERED_MAX = 1_000;
   private static final String BASIC = "Basic ";
+  private static final String BEARER = "Bearer ";
 
   /** The listener name that a principal builder sees for clients without a login. */
   private static final String LISTENER = "HTTP";
@@ -51,6 +54,9 @@ public final class HttpLogin implements AutoCloseable {
 
   /** The listener that names the clients; null if they are anonymous. */
   private final @Nullable ListenerSecurity users;
+
+  /** The listener that checks tokens; null without {@link SingleSignOn}. */
+  private final @Nullable ListenerSecurity tokens;
 
   /** The listener whose keys are used; null without TLS. Mostly the same. */
   private final @Nullable ListenerSecurity keys;
@@ -70,9 +76,9 @@ public final class HttpLogin implements AutoCloseable {
    *     parsed chain can take over 1 MB
    */
   private record Attempt(String digest, InetAddress client) {
-    static Attempt of(Credentials pair, @Nullable SSLSession session, InetAddress client) {
+    static Attempt of(Credentials credentials, @Nullable SSLSession session, InetAddress client) {
       MessageDigest digest = Sha256.newDigest();
-      digest.update(Sha256.of(pair.user() + ":" + pair.password()));
+      digest.update(Sha256.of(credentials.text()));
       try {
         if (session != null) {
           for (Certificate certificate : session.getPeerCertificates()) {
@@ -94,8 +100,10 @@ public final class HttpLogin implements AutoCloseable {
   private HttpLogin(
       ClientProof proof,
       @Nullable ListenerSecurity users,
+      @Nullable ListenerSecurity tokens,
       @Nullable ListenerSecurity keys,
       Clock clock) {
+    this.tokens = tokens;
     this.proof = proof;
     this.users = users;
     this.keys = keys;
@@ -167,7 +175,25 @@ public final class HttpLogin implements AutoCloseable {
         choice.proof() == ClientProof.NONE
             ? (keys == null ? plaintext(settings, credentials) : null)
             : choice.users().equals(keysOf) ? keys : choice.users().load(settings, credentials);
-    return new HttpLogin(choice.proof(), users, keys, clock);
+    ListenerSecurity tokens =
+        SingleSignOn.of(settings)
+            .map(_ -> tokenListener(settings))
+            .map(one -> one.equals(choice.users()) ? users : one.load(settings, credentials))
+            .orElse(null);
+    return new HttpLogin(choice.proof(), users, tokens, keys, clock);
+  }
+
+  private static Demand tokenListener(Settings settings) {
+    return SocketServerSettings.of(settings).listeners().stream()
+        .map(listener -> Demand.of(settings, listener))
+        .filter(one ->
+            one.protocol().name().startsWith("SASL")
+                && TokenLogin.isEnabled(settings, one.listener().name()))
+        .findFirst()
+        .orElseThrow(() ->
+            new SettingsException(
+                SingleSignOn.CLIENT_ID.name()
+                    + " requires a listener with OAUTHBEARER in sasl.enabled.mechanisms"));
   }
 
   private static @Nullable ListenerSecurity plaintext(
@@ -198,6 +224,9 @@ public final class HttpLogin implements AutoCloseable {
    * @param tried whether it has sent a password
    */
   String question(boolean tried) {
+    if (tokens != null && proof != ClientProof.CERTIFICATE) {
+      return tried ? "invalid username, password or token" : "log in with a password or a token";
+    }
     return switch (proof) {
       case TICKET_OR_TOKEN ->
           "login is unavailable because no listener accepts passwords: add SCRAM-SHA-512"
@@ -215,7 +244,7 @@ public final class HttpLogin implements AutoCloseable {
   Optional<KafkaPrincipal> remembered(
       String authorization, @Nullable SSLSession session, InetAddress client) {
     return credentials(authorization)
-        .map(pair -> checked.get(Attempt.of(pair, session, client)))
+        .map(sent -> checked.get(Attempt.of(sent, session, client)))
         .map(Checked::principal);
   }
 
@@ -247,18 +276,25 @@ public final class HttpLogin implements AutoCloseable {
     if (!users.authenticates()) {
       return Optional.ofNullable(session).map(tls -> users.principal(tls, client));
     }
-    Credentials pair = credentials(authorization).orElse(null);
-    if (pair == null) {
+    Credentials sent = credentials(authorization).orElse(null);
+    if (sent == null) {
       return Optional.empty();
     }
-    Attempt key = Attempt.of(pair, session, client);
+    Attempt key = Attempt.of(sent, session, client);
     Checked known = checked.get(key);
     if (known != null && clock.nanoTime() - known.sinceNanos() < REMEMBERED_NANOS) {
       return Optional.of(known.principal());
     }
     Optional<KafkaPrincipal> principal =
-        PasswordLogin.check(
-            users, pair.user(), pair.password(), client, users.encrypts() ? session : null, clock);
+        switch (sent) {
+          case Password(String user, String password) ->
+              PasswordLogin.check(
+                  users, user, password, client, users.encrypts() ? session : null, clock);
+          case Token(String token) ->
+              Optional.ofNullable(tokens)
+                  .flatMap(one ->
+                      TokenLogin.check(one, token, client, one.encrypts() ? session : null, clock));
+        };
     principal.ifPresentOrElse(user -> remember(key, user), () -> release(checked.remove(key)));
     return principal;
   }
@@ -280,9 +316,29 @@ public final class HttpLogin implements AutoCloseable {
     }
   }
 
-  private record Credentials(String user, String password) {}
+  private sealed interface Credentials {
+    /** Differs for all credentials. */
+    String text();
+  }
+
+  private record Password(String user, String password) implements Credentials {
+    @Override
+    public String text() {
+      return user + ":" + password;
+    }
+  }
+
+  private record Token(String value) implements Credentials {
+    @Override
+    public String text() {
+      return ":" + value;
+    }
+  }
 
   private static Optional<Credentials> credentials(@Nullable String authorization) {
+    if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+      return Optional.of(new Token(authorization.substring(BEARER.length()).trim()));
+    }
     if (authorization == null || !authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
       return Optional.empty();
     }
@@ -292,7 +348,7 @@ public final class HttpLogin implements AutoCloseable {
       int colon = text.indexOf(':');
       return colon < 1
           ? Optional.empty()
-          : Optional.of(new Credentials(text.substring(0, colon), text.substring(colon + 1)));
+          : Optional.of(new Password(text.substring(0, colon), text.substring(colon + 1)));
     } catch (IllegalArgumentException e) {
       // Not Base64: no password.
       return Optional.empty();
@@ -308,7 +364,7 @@ public final class HttpLogin implements AutoCloseable {
 
   @Override
   public void close() {
-    Stream.of(Optional.ofNullable(users), Optional.ofNullable(keys))
+    Stream.of(Optional.ofNullable(users), Optional.ofNullable(tokens), Optional.ofNullable(keys))
         .flatMap(Optional::stream)
         .distinct()
         .forEach(ListenerSecurity::close);

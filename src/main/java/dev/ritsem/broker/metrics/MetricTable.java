@@ -14,6 +14,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,6 +211,13 @@ public final class MetricTable<R> {
 
   public List<Column<R>> columns() {
     return List.copyOf(columns);
+  }
+
+  /** The value in a column and a row, if the table has both. */
+  DoubleStream value(MetricName name, List<String> key) {
+    return columns.stream()
+        .filter(column -> column.name().equals(name) && key.size() == keys.size())
+        .flatMapToDouble(column -> Stream.ofNullable(rows.find(key)).mapToDouble(column.value()));
   }
 
   /** The columns by bean: by their name without the attribute. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.function.Supplier;
 
 /**
@@ -74,6 +75,14 @@ public final class Metrics {
     List<MetricTable<?>> tables = new ArrayList<>();
     sources.forEach(source -> tables.addAll(source.tables()));
     return tables;
+  }
+
+  /** One value of a table; empty if there is no such row, or it has no value at the moment. */
+  public OptionalDouble value(MetricName column, List<String> key) {
+    return tables().stream()
+        .flatMapToDouble(table -> table.value(column, key))
+        .filter(value -> !Double.isNaN(value))
+        .findFirst();
   }
 
   /** Samples the meters and sources; called every few seconds. */

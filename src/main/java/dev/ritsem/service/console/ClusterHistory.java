@@ -5,14 +5,16 @@ import dev.ritsem.base.time.Clock;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.GroupLags;
 import dev.ritsem.client.internal.diagnostics.TopicRates;
+import dev.ritsem.wire.calls.ConsoleReport;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the cluster once a minute and keeps what charts show, so that they do not begin with the
@@ -21,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterHistory {
   /** The series of the records written per second in the whole cluster. */
   static final String RECORDS = "records";
+
+  /** The series of {@link ClusterPicture#produceMs}. */
+  static final String LATENCY = "latency";
+
+  /** The series of {@link ClusterPicture#totalLag}. */
+  static final String LAG = "lag";
 
   /** The series of a group's lag has its name behind this. */
   static final String GROUPS = "groups/";
@@ -63,15 +71,16 @@ public final class ClusterHistory {
           rates = rates.next(state, ends, clock);
           return monitor.groupLags(state, ends);
         })
-        .thenAccept(lags -> samples.add(values(rates.total(), lags.groups())));
+        .thenAcceptBoth(
+            monitor.consoles(state), (lags, reports) -> samples.add(values(lags, reports)));
   }
 
-  private static Map<String, Double> values(@Nullable Double records, List<GroupLag> groups) {
+  private Map<String, Double> values(GroupLags lags, Map<Integer, ConsoleReport> reports) {
     Map<String, Double> values = new LinkedHashMap<>();
-    if (records != null) {
-      values.put(RECORDS, records);
-    }
-    for (GroupLag group : groups) {
+    Optional.ofNullable(rates.total()).ifPresent(records -> values.put(RECORDS, records));
+    ClusterPicture.produceMs(reports).ifPresent(ms -> values.put(LATENCY, ms));
+    ClusterPicture.totalLag(lags).ifPresent(lag -> values.put(LAG, lag.doubleValue()));
+    for (GroupLag group : lags.groups()) {
       Long lag = group.lag();
       if (lag != null) {
         values.put(GROUPS + group.group(), lag.doubleValue());

@@ -1,6 +1,5 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.time.Clock;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.client.admin.Health;
@@ -12,10 +11,11 @@ import dev.ritsem.client.internal.diagnostics.Connectors;
 import dev.ritsem.client.internal.diagnostics.GroupLags;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.TopicRates;
-import dev.ritsem.service.console.OtherConsoles.Console;
 import dev.ritsem.wire.calls.BalanceReport;
+import dev.ritsem.wire.calls.ConsoleReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -47,7 +47,7 @@ final class ClusterReadings {
   private static final Duration CONSOLES_AGE = Duration.ofSeconds(5);
 
   final Refreshed<ClusterState> state;
-  final Refreshed<List<Console>> consoles;
+  final Refreshed<Map<Integer, ConsoleReport>> consoles;
   final Refreshed<GroupLags> groups;
   final Refreshed<TopicRates> rates;
   final Refreshed<ClientTraffic> clients;
@@ -64,7 +64,7 @@ final class ClusterReadings {
   private volatile TopicRates lastRates = TopicRates.NONE;
   private volatile ClientTraffic lastTraffic = ClientTraffic.NONE;
 
-  ClusterReadings(BrokerId self, ClusterMonitor monitor, Clock clock, Executor background) {
+  ClusterReadings(ClusterMonitor monitor, Clock clock, Executor background) {
     this.clock = clock;
     this.background = background;
     this.state = new Refreshed<>(monitor::state, STATE_AGE, clock, background);
@@ -90,11 +90,7 @@ final class ClusterReadings {
                       return lastTraffic;
                     }),
             RATES_AGE);
-    this.consoles =
-        refreshed(
-            known ->
-                monitor.consoles(known).thenApply(found -> OtherConsoles.of(known, self, found)),
-            CONSOLES_AGE);
+    this.consoles = refreshed(monitor::consoles, CONSOLES_AGE);
     this.connectors = refreshed(monitor::connectors, LAG_AGE);
     this.balancer = refreshed(monitor::balancerStatus, LAG_AGE);
     this.links = refreshed(monitor::copyProblems, LAG_AGE);

@@ -61,7 +61,8 @@ final class ClusterViews {
     return call.after(readings.state.get())
         .thenCombine(
             call.after(readings.consoles.get()),
-            (known, others) -> new Nodes(self.value(), others, doubt(known)));
+            (known, reports) ->
+                new Nodes(self.value(), OtherConsoles.of(known, self, reports), doubt(known)));
   }
 
   private static @Nullable String doubt(ClusterState state) {
@@ -107,7 +108,10 @@ final class ClusterViews {
                 VisibleParts.requireGroup(
                     call, groups, series.substring(ClusterHistory.GROUPS.length()), subject),
                 known)
-            : series.equals(ClusterHistory.RECORDS)
+            : (series.equals(ClusterHistory.RECORDS)
+                    || series.equals(ClusterHistory.LATENCY)
+                    || (series.equals(ClusterHistory.LAG)
+                        && VisibleParts.seesAllGroups(call, groups)))
                 && call.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE);
     if (!isVisible) {
       throw HttpException.notFound(subject);

@@ -5,6 +5,8 @@ import dev.ritsem.broker.http.ContentPolicy;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.broker.http.HttpReply;
+import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.SingleSignOn;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.GZIPOutputStream;
@@ -78,6 +81,7 @@ final class ConsoleFiles {
     List.of(
             "actions.js",
             "balance.js",
+            "cluster.js",
             "connectors.js",
             "console.js",
             "group-actions.js",
@@ -89,6 +93,7 @@ final class ConsoleFiles {
             "record-actions.js",
             "records.js",
             "schemas.js",
+            "sign-on.js",
             "settings.js",
             "topic-actions.js",
             "transactions.js",
@@ -135,8 +140,28 @@ final class ConsoleFiles {
    * @param origins of the other nodes
    */
   static HttpReply probe(List<String> origins) {
+    return worker("probe.js", origins);
+  }
+
+  /** The paths by which the login page offers single sign-on, if that is enabled. */
+  static List<HttpRoute> signOnPaths(Optional<SingleSignOn> provider) {
+    List<String> origins = provider.map(SingleSignOn::tokenOrigin).stream().toList();
+
+    return List.of(
+        HttpRoute.get(
+                "/api/sign-on", "Returns the identity provider for single sign-on; {} without one.")
+            .forEveryone()
+            .answer(_ -> provider.map(HttpReply::json).orElseGet(() -> HttpReply.json(Map.of()))),
+        HttpRoute.get(
+                "/api/token.js", "Returns the script that gets a token from the identity provider.")
+            .forEveryone()
+            .answer(_ -> worker("token.js", origins)));
+  }
+
+  private static HttpReply worker(String script, List<String> origins) {
+    Content content = CONTENTS.computeIfAbsent(script, name -> Content.of(read(name)));
     return new HttpReply.Document(
-        200, "text/javascript", ByteBuffer.wrap(read("probe.js")), ContentPolicy.header(origins));
+        200, SCRIPT, content.plain().duplicate(), ContentPolicy.header(origins));
   }
 
   private static byte[] read(String resource) {

@@ -59,7 +59,7 @@ public final class ConsoleRoutes {
       Clock clock,
       Executor background,
       Consumer<Runnable> periodically) {
-    ClusterReadings readings = new ClusterReadings(self, monitor, clock, background);
+    ClusterReadings readings = new ClusterReadings(monitor, clock, background);
     periodically.accept(readings::releaseStale);
     ClusterViews views = new ClusterViews(self, monitor, readings);
     HealthPage health = new HealthPage(readings);
@@ -105,6 +105,10 @@ public final class ConsoleRoutes {
             .needs(AclOperation.DESCRIBE)
             .option("limit", "The maximum number of rows.")
             .live(brokerTurns.reading(views::partitions)),
+        list("/api/all-partitions", "Returns the partitions with their replicas and sizes.")
+            .option("internal", "If set, includes internal topics.")
+            .needs(AclOperation.DESCRIBE)
+            .live(turns.reading(new PartitionViews(readings)::list)),
         list("/api/groups", "Returns the groups with their lag.")
             .live(lagTurns.reading(groups::list)),
         HttpRoute.get("/api/groups/{group}", "Returns a group with its members and lag.")

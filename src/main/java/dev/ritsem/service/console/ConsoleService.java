@@ -6,6 +6,7 @@ import dev.ritsem.base.config.SettingsCatalogue;
 import dev.ritsem.base.limit.AttemptThreads;
 import dev.ritsem.base.limit.UserThreads;
 import dev.ritsem.broker.http.HttpRoute;
+import dev.ritsem.broker.http.SingleSignOn;
 import dev.ritsem.client.internal.browse.RecordBrowser;
 import dev.ritsem.client.internal.connect.WorkerEndpoints;
 import dev.ritsem.client.internal.diagnostics.ClusterMonitor;
@@ -58,7 +59,7 @@ public final class ConsoleService implements Service {
         RitsemCalls.DESCRIBE_CONSOLE,
         (request, caller) ->
             CompletableFuture.completedFuture(
-                new ConsoleReport(node.url(), history.of(request.series()))));
+                new ConsoleReport(node.url(), node.load(), history.of(request.series()))));
     node.serve("", () -> paths(node, monitor, threads));
   }
 
@@ -85,6 +86,7 @@ public final class ConsoleService implements Service {
                 node.clock(),
                 threads,
                 task -> node.every(STALE_CHECK, task)));
+    paths.addAll(ConsoleFiles.signOnPaths(SingleSignOn.of(node.settings())));
     ClusterMonitor ofActions = node.newMonitor(threads);
     SingleFlight<ClusterMonitor, Connectors> connectors = new SingleFlight<>();
     paths.addAll(

@@ -4,6 +4,7 @@ import dev.ritsem.base.SearchedText;
 import dev.ritsem.broker.http.HttpCall;
 import dev.ritsem.broker.http.HttpException;
 import dev.ritsem.client.internal.diagnostics.GroupLag;
+import dev.ritsem.client.internal.diagnostics.GroupLag.PartitionLag;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The groups with their lag. */
 final class GroupViews {
+  private static final int TOPICS_MAX = 3;
+
   private final ClusterReadings readings;
 
   GroupViews(ClusterReadings readings) {
@@ -20,6 +23,8 @@ final class GroupViews {
   /**
    * A group in the list.
    *
+   * @param topics the first of those that it reads
+   * @param topicCount all of them
    * @param lag null if not known
    * @param verdict the lag with its cause, in words
    */
@@ -27,15 +32,21 @@ final class GroupViews {
       String group,
       String state,
       String type,
+      List<String> topics,
+      int topicCount,
       @Nullable Long lag,
       @Nullable Long seconds,
       @Nullable Long catchUpSeconds,
       String verdict) {
     static GroupRow of(GroupLag group) {
+      List<String> topics =
+          group.partitions().stream().map(PartitionLag::topic).distinct().sorted().toList();
       return new GroupRow(
           group.group(),
           group.state(),
           group.type(),
+          List.copyOf(topics.subList(0, Math.min(TOPICS_MAX, topics.size()))),
+          topics.size(),
           group.lag(),
           group.seconds(),
           group.catchUpSeconds(),

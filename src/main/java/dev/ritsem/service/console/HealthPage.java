@@ -9,9 +9,9 @@ import dev.ritsem.client.internal.diagnostics.HealthRules;
 import dev.ritsem.client.internal.diagnostics.LogDirectoryReader.LogDirectories;
 import dev.ritsem.client.internal.diagnostics.TopicRates;
 import dev.ritsem.service.console.GroupViews.GroupRow;
-import dev.ritsem.wire.calls.BalanceReport;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
@@ -38,28 +38,20 @@ final class HealthPage {
    *
    * @param silent nodes that do not say which disks they have, with the reason
    * @param recordsPerSecond null until it is known
+   * @param lag of all groups; null if it is unknown, or the user may not see all of them
    * @param behind the groups that are furthest behind, if it is more than a minute
    */
   record HealthView(
       String clusterId,
       Health health,
+      ClusterPicture picture,
       List<Disk> disks,
       SortedMap<Integer, String> silent,
       @Nullable Double recordsPerSecond,
+      @Nullable Long lag,
       List<GroupRow> behind) {
-    private HealthView with(BalanceReport balancer) {
-      return new HealthView(
-          clusterId, HealthRules.with(health, balancer), disks, silent, recordsPerSecond, behind);
-    }
-
-    private HealthView plus(List<Health.Problem> problems) {
-      return new HealthView(
-          clusterId, HealthRules.plus(health, problems), disks, silent, recordsPerSecond, behind);
-    }
-
-    private HealthView with(Connectors connectors) {
-      return new HealthView(
-          clusterId, HealthRules.with(health, connectors), disks, silent, recordsPerSecond, behind);
+    private HealthView with(Health more) {
+      return new HealthView(clusterId, more, picture, disks, silent, recordsPerSecond, lag, behind);
     }
   }
 
@@ -74,22 +66,26 @@ final class HealthPage {
                 // They are read less often than the topics.
                 .thenApply(disks -> disks.of(whole.topics().keySet()))
                 .thenCombine(
-                    lags,
-                    (disks, all) ->
-                        health(VisibleParts.of(call, whole), disks, VisibleParts.of(call, all))))
-        .thenCombine(connected, HealthView::with)
+                    lags, (disks, all) -> health(call, VisibleParts.of(call, whole), disks, all)))
+        .thenCombine(
+            connected, (view, connectors) -> view.with(HealthRules.with(view.health(), connectors)))
         .thenCombine(
             call.after(ClusterReadings.soon(readings.links, List.of())),
-            (view, problems) -> view.plus(VisibleParts.ofLinks(call, problems)))
+            (view, problems) ->
+                view.with(HealthRules.plus(view.health(), VisibleParts.ofLinks(call, problems))))
         .thenCombine(
             call.after(readings.balancer.get()),
-            (view, report) -> view.with(VisibleParts.of(call, report)));
+            (view, report) ->
+                view.with(HealthRules.with(view.health(), VisibleParts.of(call, report))));
   }
 
-  private HealthView health(ClusterState known, LogDirectories disks, GroupLags lags) {
+  private HealthView health(
+      HttpCall call, ClusterState known, LogDirectories disks, GroupLags all) {
+    GroupLags lags = VisibleParts.of(call, all);
     return new HealthView(
         known.clusterId(),
         HealthRules.of(known, disks, lags),
+        ClusterPicture.of(known, readings.consoles.latest().orElse(Map.of())),
         disks.known().stream()
             .map(one ->
                 new Disk(
@@ -98,6 +94,7 @@ final class HealthPage {
             .toList(),
         disks.missing(),
         readings.rates.latest().map(TopicRates::total).orElse(null),
+        VisibleParts.seesAllGroups(call, all) ? ClusterPicture.totalLag(lags).orElse(null) : null,
         behind(lags));
   }
 

@@ -2,6 +2,7 @@
 import { render } from '/lib/preact.js';
 import { Announcements, Dialog } from '/actions.js';
 import { BalancePage } from '/balance.js';
+import { HealthPage, NodesPage } from '/cluster.js';
 import { ConnectorPage, ConnectorsPage } from '/connectors.js';
 import { Login, User } from '/login.js';
 import { arrival, readNodes } from '/nodes.js';
@@ -11,8 +12,7 @@ import {
   ClientsPage,
   GroupPage,
   GroupsPage,
-  HealthPage,
-  NodesPage,
+  PartitionPage,
   PartitionsPage,
   TopicPage,
   TopicsPage,
@@ -30,7 +30,7 @@ const VIEWS = [
   { path: '/transactions', name: 'Transactions', key: 'x', page: TransactionsPage },
   { path: '/clients', name: 'Clients', key: 'u', page: ClientsPage },
   { path: '/nodes', name: 'Nodes', key: 'n', page: NodesPage, one: NodePage },
-  { path: '/partitions', name: 'Partitions', key: 'p', page: PartitionsPage, one: PartitionsPage },
+  { path: '/partitions', name: 'Partitions', key: 'p', page: PartitionsPage, one: PartitionPage },
   { path: '/balance', name: 'Balance', key: 'b', page: BalancePage },
   { path: '/schemas', name: 'Schemas', key: 's', page: SchemasPage, one: SchemaPage },
   { path: '/connectors', name: 'Connectors', key: 'k', page: ConnectorsPage, one: ConnectorPage },

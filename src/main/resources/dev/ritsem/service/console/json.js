@@ -55,6 +55,14 @@ export const JsonLine = ({ text }) =>
       (token, index, all) => html`<span class=${all[index + 1] === ':' ? 'json-key' : colour(token)}>${token}</span>`,
     );
 
+// The same with its spaces.
+export const JsonText = ({ text }) =>
+  text
+    .split(new RegExp(`(${TOKEN.source})`))
+    .map((part, index, all) =>
+      index % 2 === 0 ? part : html`<span class=${all[index + 2] === ':' ? 'json-key' : colour(part)}>${part}</span>`,
+    );
+
 // Nested values with more characters start folded, and long lists appear in parts.
 const UNFOLDED_MAX = 2000;
 const CHILDREN_STEP = 200;

@@ -1,5 +1,7 @@
 // Who the user is: the login page of a node that takes passwords, and the name and "Log out" in the frame.
+import { useAnswer } from '/actions.js';
 import { go, html, request, useEffect, useState } from '/parts.js';
+import { beginSignOn, finishSignOn } from '/sign-on.js';
 
 const RETRY_MS = 3000;
 
@@ -7,6 +9,7 @@ const RETRY_MS = 3000;
 // instead: the node that did not respond, so that the page continues here
 export function Login({ instead, children }) {
   const [state, setState] = useState({});
+  const [refusal, setRefusal] = useState('');
   useEffect(() => {
     let timer;
     const ask = () =>
@@ -22,20 +25,21 @@ export function Login({ instead, children }) {
     const unauthenticated = () => setState({ unauthenticated: true });
     addEventListener('unauthenticated', unauthenticated);
     addEventListener('user', ask);
-    ask();
+    finishSignOn().then(setRefusal).then(ask);
     return () => {
       clearTimeout(timer);
       removeEventListener('unauthenticated', unauthenticated);
       removeEventListener('user', ask);
     };
   }, []);
-  if (state.unauthenticated) return html`<${Page} instead=${instead} />`;
+  if (state.unauthenticated) return html`<${Page} instead=${instead} refusal=${refusal} />`;
   if (state.error) return html`<p class="empty" role="alert">${state.error}</p>`;
   return state.me ? children : null;
 }
 
-function Page({ instead }) {
-  const [error, setError] = useState('');
+function Page({ instead, refusal }) {
+  const [error = refusal, setError] = useState();
+  const { data: provider } = useAnswer('/api/sign-on');
   const submit = event => {
     event.preventDefault();
     const form = new FormData(event.target);
@@ -51,6 +55,7 @@ function Page({ instead }) {
   return html`<form class="login panel" onSubmit=${submit}>
     <h1><img src="/icon.svg" alt="" />Ritsem</h1>
     ${instead && html`<p class="notice" role="status">Node ${instead} did not respond, so this page continues here. Each node has its own login.</p>`}
+    ${provider?.clientId && html`<button type="button" onClick=${() => beginSignOn(provider)}>Log in with single sign-on</button><p class="or muted small">or with a password</p>`}
     <label>User<input name="user" autocomplete="username" autocapitalize="none" required autofocus /></label>
     <label>Password<input name="password" type="password" autocomplete="current-password" required /></label>
     <button>Log in</button>
@@ -61,6 +66,6 @@ function Page({ instead }) {
 const logOut = () => request('/logout', { method: 'POST' }).then(() => dispatchEvent(new Event('unauthenticated')));
 
 export function User({ me }) {
-  return html`<div class="me muted small"><p title="Cluster ID">Cluster ${me.clusterId}</p><p>Node ${me.node}, user <b>${me.user}</b></p>
+  return html`<div class="me muted small"><p class="id" title=${'Cluster ID ' + me.clusterId}>${me.clusterId}</p><p>Node ${me.node}, user <b>${me.user}</b></p>
     ${me.session && html`<button class="plain" onClick=${logOut}>Log out</button>`}</div>`;
 }

@@ -4,6 +4,7 @@ import {
   change,
   count,
   duration,
+  Figure,
   html,
   List,
   Live,
@@ -12,141 +13,46 @@ import {
   time,
   Trend,
   useAddress,
-  useEffect,
-  useState,
 } from '/parts.js';
-import { useAnswer, WithPermissions } from '/actions.js';
+import { WithPermissions } from '/actions.js';
 import { GroupActions, Members } from '/group-actions.js';
 import { Produce } from '/record-actions.js';
 import { RecordBrowser } from '/records.js';
 import { CreateTopic, DeletedTopics, TopicActions, TopicSettings } from '/topic-actions.js';
 
-const COLOURS = { HEALTHY: 'ok', UNKNOWN: 'warn', DEGRADED: 'warn', FAILING: 'bad' };
-
 const topicLink = name => html`<a href=${'/topics/' + encodeURIComponent(name)}>${name}</a>`;
 const groupLink = name => html`<a href=${'/groups/' + encodeURIComponent(name)}>${name}</a>`;
 const Toggle = ({ name, label }) =>
   html`<label class="muted small"><input type="checkbox" checked=${useAddress().query.has(name)} onChange=${event => change(name, event.target.checked && '1')} /> ${label}</label>`;
-const Figure = ({ value, name }) => html`<div class="figure"><b>${value}</b><span>${name}</span></div>`;
-
-// ---- Health
-
-export function HealthPage() {
-  return html`<${Live} path="/api/health">${({ health, disks, silent, recordsPerSecond, behind }) => html`
-    <div class=${'verdict ' + COLOURS[health.status]}><span class="dot"></span><h1>${health.summary}</h1></div>
-    <div class="figures">
-      <${Figure} value=${count(health.nodes.filter(node => node.up && !silent[node.id]).length) + ' of ' + count(health.nodes.length)} name="nodes responding" />
-      <${Figure} value=${count(health.topics)} name="topics" />
-      <${Figure} value=${count(health.partitions)} name="partitions" />
-      <${Figure} value=${count(recordsPerSecond)} name="records written per second" />
-    </div>
-    ${
-      health.problems.length > 0 &&
-      html`<h2>Problems</h2><div class="panel">${health.problems.map(
-        problem => html`
-      <a class="problem" href=${problemLink(problem.kind)}>
-        <span class=${'dot ' + COLOURS[problem.severity]}></span>
-        <p>${problem.text}. <span class="muted">${problem.next}.</span>${!/^(nodes-down|unknown)$/.test(problem.kind) && html`<br /><span class="mono muted">${problem.examples.slice(0, 5).map(name => html`<span>${name}</span> `)}${problem.count > 5 && '…'}</span>`}</p>
-      </a>`,
-      )}</div>`
-    }
-    ${
-      behind.length > 0 &&
-      html`<h2>Lagging groups</h2><div class="panel">${behind.map(
-        group => html`
-      <a class="problem" href=${'/groups/' + encodeURIComponent(group.group)}><span class="dot warn"></span>
-        <p><b>${group.group}</b>: ${group.verdict}.</p></a>`,
-      )}</div>`
-    }
-    <${Links} />
-    <h2>Nodes</h2>
-    <${Nodes} health=${health} disks=${disks} silent=${silent} />
-    <h2>Records written per second</h2>
-    <${Trend} series="records" value=${recordsPerSecond} format=${count} />`}<//>`;
-}
-
-const LINKS_INTERVAL_MS = 5000;
-
-function Links() {
-  const [version, setVersion] = useState(0);
-  const { data, error, status, isOld } = useAnswer('/api/links', version);
-  useEffect(() => {
-    if (isOld || status === 403 || data?.length === 0) return;
-    const timer = setTimeout(() => setVersion(version + 1), LINKS_INTERVAL_MS);
-    return () => clearTimeout(timer);
-  }, [isOld, version]);
-  if (error) return status !== 403 && html`<p class="muted">Links cannot be listed: ${error}</p>`;
-  const known = (link, value, format) => (link.state === 'promoted' ? '–' : value == null ? 'unknown' : format(value));
-  return (
-    data?.length > 0 &&
-    html`<h2>Links</h2><div class="panel table"><table>
-      <thead><tr><th>Link</th><th class="minor">Source</th><th>State</th><th class="number minor">Partitions</th><th class="number">Lag in records</th><th class="number">Lag in seconds</th></tr></thead>
-      <tbody>${data.map(
-        link => html`<tr key=${link.name}><td>${link.name}${link.problems.map(text => html`<div class="bad">${text}</div>`)}</td>
-        <td class="minor">${link.source}</td><td>${link.state}</td><td class="number minor">${count(link.partitions)}</td>
-        <td class="number">${known(link, link.lagRecords, count)}</td><td class="number">${known(link, link.lagMs, ms => (ms / 1000).toFixed(1))}</td></tr>`,
-      )}</tbody></table></div>`
-  );
-}
-
-const Nodes = ({ health, disks, silent }) => html`
-  <div class="nodes">${health.nodes.map(node => html`<${Node} node=${node} silence=${silent[node.id]} disks=${disks.filter(disk => disk.node === node.id)} />`)}</div>`;
-
-export const NodesPage = () =>
-  html`<div class="head"><h1>Nodes</h1></div><${Live} path="/api/health">${Nodes}<//><p class="muted small">Select a node to see its settings.</p>`;
-
-const problemLink = kind =>
-  /partition|isr|replicated/.test(kind)
-    ? '/partitions'
-    : /group/.test(kind)
-      ? '/groups'
-      : /connector/.test(kind)
-        ? '/connectors'
-        : /link/.test(kind)
-          ? '/topics'
-          : '/changes?search=node';
-
-// silence: why nothing is known of its disks
-function Node({ node, silence, disks }) {
-  return html`<section class="panel node">
-    <header><span class=${'dot ' + (!node.up ? 'bad' : silence ? 'warn' : 'ok')}></span><span><a href=${'/nodes/' + node.id}>Node ${node.id}</a>${!node.up && html` <span class="bad">is down</span>`}</span>
-      ${node.controller && html`<span class="label">controller</span>`}</header>
-    <p class="muted small">${node.address} · leads ${count(node.leads)} of ${plural(node.replicas, 'replica')}</p>
-    ${node.up && silence && html`<p class="small warn">State unknown: ${silence}</p>`}
-    ${disks.map(
-      disk =>
-        html`<p class="small" title=${disk.path}>${
-          disk.failed ? html`<span class="bad">Disk failed: ${disk.path}</span>` : html`<${DiskSpace} disk=${disk} />`
-        }</p>`,
-    )}
-    ${node.up && !silence && html`<p class="small"><span class=${node.restart.allowed ? 'ok' : 'warn'}>${node.restart.allowed ? 'Safe to restart' : node.restart.isOutageInevitable ? 'A restart causes an outage' : 'Do not restart'}</span><span class="muted">: ${node.restart.reason}</span></p>`}
-  </section>`;
-}
-
-// The node knows its own bytes and what is free; others' files are not its business.
-function DiskSpace({ disk }) {
-  if (disk.usableBytes < 0)
-    return html`<span class="muted">${bytes(disk.usedBytes)} of records; free space unknown</span>`;
-  const whole = disk.usedBytes + disk.usableBytes;
-  return html`<meter min="0" max=${whole} low=${whole * 0.8} high=${whole * 0.95} optimum="0" value=${disk.usedBytes}></meter>
-    <span class="muted">${bytes(disk.usedBytes)} of records, ${bytes(disk.usableBytes)} free</span>`;
-}
 
 // ---- Topics
 
 // Some nodes may not respond, and their replicas are missing in the sum.
-const size = topic =>
-  (topic.partly ? '≥ ' : '') + bytes(topic.bytes) + (topic.remoteBytes ? ` + ${bytes(topic.remoteBytes)} remote` : '');
+const localSize = topic =>
+  !topic.partly ? bytes(topic.bytes) : topic.bytes > 0 ? '≥ ' + bytes(topic.bytes) : 'unknown';
+const size = topic => localSize(topic) + (topic.remoteBytes ? ` + ${bytes(topic.remoteBytes)} remote` : '');
+
+// The limits do not apply to a topic that is only compacted.
+function retention(limits) {
+  if (!limits) return '–';
+  const all = [
+    limits.ms >= 0 && duration(Math.round(limits.ms / 1000)),
+    limits.bytes >= 0 && bytes(+limits.bytes) + ' per partition',
+  ];
+  return (limits.policy.includes('delete') && all.filter(Boolean).join(' or ')) || 'forever';
+}
 
 export function TopicsPage() {
   return html`<div class="head"><h1 class="grow">Topics</h1><${Toggle} name="internal" label="Show internal topics" /><${Search} hint="Search topics" /><${WithPermissions}><${CreateTopic} /><//></div>
-    <${List} path="/api/topics" sorted="name" empty="No topics found that you can access." columns=${[
+    <${List} path="/api/topics" more=${{ path: '/api/topic-retention', key: 'name' }} sorted="name" empty="No topics found that you can access." columns=${[
       { title: 'Topic', sort: 'name', cell: row => topicLink(row.name) },
       { title: 'Records/s', sort: 'rate', class: 'number', cell: row => count(row.perSecond) },
       { title: 'Records', sort: 'written', class: 'number minor', cell: row => count(row.written) },
       { title: 'Size', sort: 'bytes', class: 'number', cell: size },
       { title: 'Partitions', sort: 'partitions', class: 'number minor', cell: row => count(row.partitions) },
       { title: 'Replicas', class: 'number minor', cell: row => count(row.replicas) },
+      { title: 'Cleanup', class: 'minor', cell: row => row.more?.policy ?? '–' },
+      { title: 'Retention', class: 'number minor', cell: row => retention(row.more) },
       {
         title: 'Under-replicated',
         sort: 'impaired',
@@ -236,15 +142,18 @@ const catchesUp = group =>
   keepsUp(group) || group.lag == null
     ? '–'
     : group.catchUpSeconds < 0
-      ? html`<span class="warn">not at this rate</span>`
-      : duration(group.catchUpSeconds);
+      ? html`<span class="warn">not catching up</span>`
+      : 'in ' + duration(group.catchUpSeconds);
 
 const Missing = ({ groups }) =>
   groups.map(reason => html`<p class="warn" role="status">This list omits the groups of ${reason}</p>`);
 
+const topicsOf = ({ topics, topicCount }) =>
+  html`${topics.map((topic, index) => html`${index > 0 && ', '}${topicLink(topic)}`)}${topicCount > topics.length && ` and ${count(topicCount - topics.length)} more`}`;
+
 export function GroupsPage() {
   return html`<div class="head"><h1 class="grow">Groups</h1><${Search} hint="Search groups" /></div>
-    <${List} path="/api/groups" sorted="seconds" empty=${page => (page.missing.length > 0 ? 'Unknown.' : 'No groups found that you can access.')} columns=${[
+    <${List} path="/api/groups" more=${{ path: '/api/group-sizes', key: 'group' }} sorted="seconds" empty=${page => (page.missing.length > 0 ? 'Unknown.' : 'No groups found that you can access.')} columns=${[
       {
         title: 'Group',
         sort: 'name',
@@ -253,12 +162,14 @@ export function GroupsPage() {
       },
       { title: 'Time lag', sort: 'seconds', class: 'number', cell: behindBy },
       { title: 'Record lag', sort: 'lag', class: 'number', cell: row => count(row.lag) },
-      { title: 'Catches up in', class: 'number minor', cell: catchesUp },
+      { title: 'Up to date', class: 'number minor', cell: catchesUp },
       {
         title: 'State',
         class: 'minor',
         cell: row => (row.state === 'Empty' && row.lag > 0 ? html`<span class="warn">no members</span>` : row.state),
       },
+      { title: 'Members', class: 'number minor', cell: row => count(row.more) },
+      { title: 'Topics', class: 'minor', cell: topicsOf },
       { title: 'Protocol', class: 'minor', cell: row => row.type },
     ]} note=${page => html`<${Missing} groups=${page.missing} />`} />`;
 }
@@ -272,7 +183,7 @@ export function GroupPage({ name }) {
     <div class="figures">
       <${Figure} value=${behindBy(group)} name="time lag" />
       <${Figure} value=${count(group.lag)} name="record lag" />
-      <${Figure} value=${catchesUp(group)} name="time to catch up" />
+      <${Figure} value=${catchesUp(group)} name="up to date" />
       <${Figure} value=${group.state} name=${`${group.type} protocol, coordinated by node ${group.coordinator}`} />
     </div>
     <h2>Record lag</h2><${Trend} series=${'groups/' + encodeURIComponent(name)} value=${group.lag} format=${count} />
@@ -339,23 +250,51 @@ const colour = one =>
       ? 'ok'
       : 'warn';
 
+export const PartitionPage = ({ name }) => html`<div class="head"><h1>${name}</h1></div><${Impaired} name=${name} />`;
+
+export function PartitionsPage() {
+  return html`<div class="head"><h1 class="grow">Partitions</h1><${Toggle} name="internal" label="Show internal topics" /><${Search} hint="Search topics" /></div>
+    <${Impaired} name="" />
+    <h2>All partitions</h2>
+    <${List} path="/api/all-partitions" sorted="name" empty="No partitions found that you can access." columns=${[
+      {
+        title: 'Partition',
+        sort: 'name',
+        cell: row => partitionLink({ topic: row.topic, partition: row.partition.index }),
+      },
+      { title: 'Replicas, with the leader filled', cell: row => html`<${Replicas} ...${row.partition} />` },
+      { title: 'Size', sort: 'bytes', class: 'number', cell: row => bytes(row.bytes) },
+      { title: 'End offset', class: 'number minor', cell: row => count(row.end) },
+    ]} />`;
+}
+
+const Replicas = ({ leader, replicas, isr }) =>
+  html`${replicas.map(node => {
+    const [kind, state] =
+      node === leader
+        ? ['leads', 'leads']
+        : isr.includes(node) && leader >= 0
+          ? ['', 'is in sync']
+          : ['bad', 'is not in sync'];
+    return html`<span class=${'replica ' + kind} title=${`Node ${node} ${state}`}>${node}</span> `;
+  })}${leader < 0 && html`<span class="bad small">no leader</span>`}`;
+
 // Partitions with the same cause stand together; the node sends the worst first.
-export function PartitionsPage({ name = '' }) {
-  return html`<div class="head"><h1>${name || 'Unhealthy partitions'}</h1></div>
-    <${Live} path=${'/api/partitions/' + encodeURIComponent(name) + '?limit=500'}>${page => {
-      if (page.total === 0)
-        return html`<div class="panel empty">${page.doubt ? 'It is not known whether replicas are missing.' : name ? 'The partition does not exist, or all replicas of this topic are in sync.' : html`<span class="ok">None: all replicas are in sync.</span>`}</div>`;
-      if (page.total === 1) return html`<${PartitionReport} report=${page.rows[0]} />`;
-      const causes = new Map();
-      const cause = one =>
-        one.remote && !one.next && one.replicas.every(replica => replica.inSync) ? one.remote : one.verdict;
-      page.rows.forEach(one => causes.set(cause(one), [...(causes.get(cause(one)) || []), one]));
-      return html`<div class="panel">${[...causes].map(
-        ([verdict, all]) => html`<div class="problem"><span class=${'dot ' + colour(all[0])}></span>
+function Impaired({ name }) {
+  return html`<${Live} path=${'/api/partitions/' + encodeURIComponent(name) + '?limit=500'}>${page => {
+    if (page.total === 0)
+      return html`<div class="panel problem">${page.doubt ? 'It is not known whether replicas are missing.' : name ? 'The partition does not exist, or all replicas of this topic are in sync.' : html`<span class="dot ok"></span>All replicas are in sync.`}</div>`;
+    if (page.total === 1) return html`<${PartitionReport} report=${page.rows[0]} />`;
+    const causes = new Map();
+    const cause = one =>
+      one.remote && !one.next && one.replicas.every(replica => replica.inSync) ? one.remote : one.verdict;
+    page.rows.forEach(one => causes.set(cause(one), [...(causes.get(cause(one)) || []), one]));
+    return html`<div class="panel">${[...causes].map(
+      ([verdict, all]) => html`<div class="problem"><span class=${'dot ' + colour(all[0])}></span>
           <p>${verdict}.<br /><span class="small muted">${plural(all.length, 'partition')}: ${all.slice(0, 60).map(partitionLink)}${all.length > 60 ? '…' : ''}</span></p></div>`,
-      )}</div>
+    )}</div>
         ${page.total > page.rows.length && html`<p class="muted">Showing the first ${count(page.rows.length)} of ${count(page.total)}.</p>`}`;
-    }}<//>`;
+  }}<//>`;
 }
 
 function PartitionReport({ report }) {

@@ -171,8 +171,9 @@ export function duration(seconds) {
   if (seconds < 0) return 'never';
   if (seconds < 60) return seconds + ' s';
   if (seconds < 3600) return Math.floor(seconds / 60) + ' min';
-  if (seconds < 86400) return Math.floor(seconds / 3600) + ' h ' + Math.floor((seconds % 3600) / 60) + ' min';
-  return Math.floor(seconds / 86400) + ' d ' + Math.floor((seconds % 86400) / 3600) + ' h';
+  const and = (value, unit) => (value >= 1 ? ` ${Math.floor(value)} ${unit}` : '');
+  if (seconds < 86400) return Math.floor(seconds / 3600) + ' h' + and((seconds % 3600) / 60, 'min');
+  return Math.floor(seconds / 86400) + ' d' + and((seconds % 86400) / 3600, 'h');
 }
 
 export const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
@@ -182,6 +183,8 @@ export function time(ms) {
   const clock = at.toLocaleTimeString('en-GB');
   return at.toDateString() === new Date().toDateString() ? clock : `${at.toLocaleDateString('en-CA')} ${clock}`;
 }
+
+export const Figure = ({ value, name }) => html`<div class="figure"><b>${value}</b><span>${name}</span></div>`;
 
 // ---- Lists: the node searches, sorts and cuts them
 
@@ -195,7 +198,8 @@ export function Search({ name = 'search', hint }) {
 // stacked: on a phone, the cells of a row stand below each other
 // empty: what an empty list means, as text or made of the page's data
 // note: what stands below the table, made of the page's data
-export function List({ path, columns, empty, sorted, stacked, note }) {
+// more: { path, key } of values that are read only for the shown rows, and become their `more`
+export function List({ path, columns, empty, sorted, stacked, note, more }) {
   const { query } = useAddress();
   const [limit, setLimit] = useState(50);
   const wanted = new URLSearchParams(query);
@@ -215,7 +219,7 @@ export function List({ path, columns, empty, sorted, stacked, note }) {
                 : column.title
             }</th>`,
         )}</tr></thead>
-        <tbody>${page.rows.map(row => html`<tr>${columns.map(column => html`<td class=${column.class}>${column.cell(row, page)}</td>`)}</tr>`)}</tbody>
+        <${Rows} page=${page} columns=${columns} more=${more} />
       </table>`
       }
     </div>
@@ -227,6 +231,53 @@ export function List({ path, columns, empty, sorted, stacked, note }) {
     ${note?.(page)}`}<//>`;
 }
 
+function Rows({ page, columns, more }) {
+  const values = useValues(more?.path, more ? page.rows.map(row => row[more.key]) : []);
+  return html`<tbody>${page.rows
+    .map(row => (more ? { ...row, more: values.get(row[more.key]) } : row))
+    .map(
+      row => html`<tr>${columns.map(column => html`<td class=${column.class}>${column.cell(row, page)}</td>`)}</tr>`,
+    )}</tbody>`;
+}
+
+const VALUES_AGE_MS = 10000;
+
+// Nodes accept 50 names and request lines of 8 KB.
+function queriesFor(names) {
+  const queries = [];
+  for (const part of names.map(name => String(new URLSearchParams({ name }))).filter(part => part.length < 2000)) {
+    const last = queries.at(-1);
+    if (last?.length < 50 && last.join('&').length < 4000) last.push(part);
+    else queries.push([part]);
+  }
+  return queries.map(parts => parts.join('&'));
+}
+
+// The values of some names at a path, as far as they can be read.
+function useValues(path, names) {
+  const [values, setValues] = useState(new Map());
+  useEffect(() => {
+    let isShown = names.length > 0;
+    let timer;
+    const read = async () => {
+      const cells = [];
+      for (const query of document.hidden ? [] : queriesFor(names)) {
+        const response = isShown && (await request(path + '?' + query).catch(() => undefined));
+        if (response?.ok) cells.push(...(await response.json()));
+      }
+      if (!isShown) return;
+      if (!document.hidden) setValues(new Map(cells.map(cell => [cell.name, cell.value])));
+      timer = setTimeout(read, VALUES_AGE_MS);
+    };
+    read();
+    return () => {
+      isShown = false;
+      clearTimeout(timer);
+    };
+  }, [JSON.stringify(names.toSorted())]);
+  return values;
+}
+
 // ---- Charts
 
 const SHORTEST_S = 300;
@@ -234,7 +285,8 @@ const LONGEST_S = 6 * 3600;
 
 // A line of the last hours: what the nodes have kept, and then the values that come while the page is open.
 // Where nothing is known there is a gap.
-export function Trend({ series, value, format }) {
+// series: whose history the nodes have; none while the user may not have it
+export function Trend({ title, series, value, format }) {
   const place = useRef();
   const latest = useRef();
   latest.current = useContext(Current) ? value : null;
@@ -247,7 +299,7 @@ export function Trend({ series, value, format }) {
       ticks: { show: false },
       font: '12px system-ui',
     };
-    const size = () => ({ width: place.current.clientWidth - 16, height: 150 });
+    const size = () => ({ width: place.current.clientWidth - 16, height: title ? 112 : 150 });
     let kept = [];
     let seen = [];
     const now = () => Date.now() / 1000;
@@ -268,7 +320,7 @@ export function Trend({ series, value, format }) {
             incrs: [60, 300, 900, 1800, 3600],
             values: (_chart, ticks) => ticks.map(clock),
           },
-          { ...axis, size: 64, values: (_chart, ticks) => ticks.map(format) },
+          { ...axis, size: 64, space: 24, values: (_chart, ticks) => ticks.map(format) },
         ],
         series: [
           {},
@@ -284,6 +336,7 @@ export function Trend({ series, value, format }) {
       chart.setData([all.map(point => point[0]), all.map(point => point[1])]);
     };
     const read = () =>
+      series &&
       request('/api/history/' + series)
         .then(response => (response.ok ? response.json() : []))
         .then(
@@ -305,6 +358,6 @@ export function Trend({ series, value, format }) {
       resize.disconnect();
       chart.destroy();
     };
-  }, []);
-  return html`<div class="panel chart" ref=${place}></div>`;
+  }, [series]);
+  return html`<div class="panel">${title && html`<${Figure} value=${format(value)} name=${title} />`}<div class="chart" ref=${place}></div></div>`;
 }

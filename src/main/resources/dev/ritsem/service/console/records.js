@@ -23,6 +23,7 @@ import { Resend } from '/record-actions.js';
 const POLL_MS = 1500;
 const PREVIEW_MAX = 240;
 const MATCHES_MAX = 10000;
+const DOWNLOAD_BYTES_MAX = 500e6;
 
 // Nodes accept request lines of 8 KB, and a cursor has one offset per partition.
 const CURSOR_LENGTH_MAX = 6000;
@@ -82,24 +83,31 @@ function truncationOf(records) {
 
 const isResendable = record => !/ABORTED|PENDING/.test(record.transaction);
 
-// Reads all pages of a search, and calls `receive` once: with { records } reduced by `keep`, or with { error }. Returns a function that cancels it.
-function readAll(topic, parameters, keep, receive) {
-  const records = [];
+// Reads one page after the other, newest first, while `receive` returns true. Returns a function that cancels it.
+function readPages(topic, parameters, receive) {
   let stop;
   const read = cursor => {
     stop = readPage(topic, { ...parameters, size: 1000, backward: true, cursor }, page => {
-      if (!page.done && !page.error) return;
-      records.push(...page.records.filter(isResendable).map(keep));
-      const [warning] = warningsOf(page);
-      if (warning) receive({ error: 'The search is incomplete: ' + warning });
-      else if (records.length > MATCHES_MAX)
-        receive({ error: `More than ${count(MATCHES_MAX)} records match. Narrow the filter.` });
-      else if (page.hasOlder) read(page.older.join('.'));
-      else receive({ records });
+      if ((page.done || page.error) && receive(page) && page.hasOlder) read(page.older.join('.'));
     });
   };
   read();
   return () => stop();
+}
+
+// Reads all pages of a search, and calls `receive` once: with { records } reduced by `keep`, or with { error }. Returns a function that cancels it.
+function readAll(topic, parameters, keep, receive) {
+  const records = [];
+  return readPages(topic, parameters, page => {
+    records.push(...page.records.filter(isResendable).map(keep));
+    const [warning] = warningsOf(page);
+    if (warning) receive({ error: 'The search is incomplete: ' + warning });
+    else if (records.length > MATCHES_MAX)
+      receive({ error: `More than ${count(MATCHES_MAX)} records match. Narrow the filter.` });
+    else if (!page.hasOlder) receive({ records });
+    else return true;
+    return false;
+  });
 }
 
 // Puts new records on top of a page, and moves its cursor past the records that drop off.
@@ -201,6 +209,7 @@ export function RecordBrowser({ topic, partitions }) {
         ${page.done && resendable.length > 0 && (where || !canFollow) && html`<${Resend} records=${resendable} search=${search} label="Resend page" />`}
         <${Display} view=${view} />
         <button class="plain" disabled=${records.length === 0} onClick=${() => download(topic + '.json', JSON.stringify({ warnings: [...warningsOf(page), ...truncationOf(records)], hasOlder: page.hasOlder, hasNewer: page.hasNewer, records }, null, 2))}>Download</button>
+        ${where && isPageable.current && html`<${DownloadAll} key=${[where, partition, keys, values].join()} topic=${topic} parameters=${{ where, partition, keys, values }} />`}
         ${pager()}</div></div>
     ${isSearching && page.total > 0 && html`<progress max=${page.total} value=${page.searched}></progress>`}
     ${page.missing?.length > 0 && html`<p class="bad small">Some records are missing: ${page.missing.slice(0, 5).join('; ')}${page.missing.length > 5 && '; …'}</p>`}
@@ -212,6 +221,42 @@ export function RecordBrowser({ topic, partitions }) {
         : html`<${Table} records=${records} view=${view} onOpen=${() => setPaused(true)} />`
     }</div>
     ${records.length > 10 && html`<div class="status"><span></span><div class="actions">${pager()}</div></div>`}`;
+}
+
+// Saves the matches on all pages, and why some may be missing.
+function DownloadAll({ topic, parameters }) {
+  const [found, setFound] = useState();
+  const isRunning = found != null;
+  useEffect(() => {
+    if (!isRunning) return;
+    const parts = [];
+    const warnings = new Set();
+    let [records, truncated, size] = [0, 0, 0];
+    return readPages(topic, parameters, page => {
+      const part = new Blob(
+        page.records.map((record, index) => (records + index > 0 ? ',\n' : '') + JSON.stringify(record)),
+      );
+      parts.push(part);
+      size += part.size;
+      records += page.records.length;
+      truncated += page.records.filter(record => record.truncated).length;
+      warningsOf(page).forEach(warning => warnings.add(warning));
+      setFound(records);
+      if (page.hasOlder && !page.error && size <= DOWNLOAD_BYTES_MAX) return true;
+      if (page.hasOlder)
+        warnings.add(`older matches are missing, because a download ends at ${bytes(DOWNLOAD_BYTES_MAX)}`);
+      if (truncated > 0) warnings.add(plural(truncated, 'record') + ' truncated');
+      download(
+        `${topic}${warnings.size > 0 ? '-incomplete' : ''}.json`,
+        `{"warnings":${JSON.stringify([...warnings])},"records":[\n`,
+        ...parts,
+        '\n]}',
+      );
+      setFound();
+      return false;
+    });
+  }, [isRunning]);
+  return html`<button class="plain" onClick=${() => setFound(isRunning ? undefined : 0)}>${isRunning ? `Cancel (${count(found)} so far)` : 'Download all matches'}</button>`;
 }
 
 function summary(page, where, backward) {
@@ -377,8 +422,8 @@ function Part({ name, part }) {
     <pre>${part.tree ? html`<${JsonTree} node=${part.tree} />` : plain(part)}</pre>`;
 }
 
-function download(name, text) {
-  const url = URL.createObjectURL(new Blob([text], { type: 'application/json' }));
+function download(name, ...parts) {
+  const url = URL.createObjectURL(new Blob(parts, { type: 'application/json' }));
   Object.assign(document.createElement('a'), { href: url, download: name }).click();
   URL.revokeObjectURL(url);
 }

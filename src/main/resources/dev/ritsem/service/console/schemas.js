@@ -1,6 +1,6 @@
 // The schemas of the cluster's registry.
 import { Action, ActionDialog, Field, useAnswer, WithPermissions } from '/actions.js';
-import { indented, parseJson } from '/json.js';
+import { indented, JsonText, parseJson } from '/json.js';
 import { change, count, go, html, plural, request, Search, useAddress, useEffect, useState } from '/parts.js';
 
 const of = subject => '/registry/subjects/' + encodeURIComponent(subject);
@@ -119,18 +119,42 @@ export function sideBySide(old, fresh) {
 }
 
 function Comparison({ subject, from, to }) {
+  const [showsAll, setShowsAll] = useState(false);
   const { data: old, error } = useAnswer(`${of(subject)}/versions/${from}`);
   const { data: fresh, error: other } = useAnswer(`${of(subject)}/versions/${to}`);
   if (error || other) return html`<p class="empty">${error || other}</p>`;
   if (!old || !fresh) return html`<p class="empty">Loading…</p>`;
   const title = schema => `Version ${schema.version}, ID ${schema.id}, ${typeOf(schema)}`;
   if (from === to)
-    return html`<p class="muted small">${title(fresh)}</p><div class="panel diff"><pre>${lines(fresh).join('\n')}</pre></div>`;
+    return html`<p class="muted small">${title(fresh)}</p><div class="panel diff"><pre>${lines(fresh).map(line => html`${coloured(line)}${'\n'}`)}</pre></div>`;
   const rows = sideBySide(lines(old), lines(fresh));
   const changed = rows.filter(([left, right]) => left !== right).length;
   return html`<p class="muted small" role="status">${changed === 0 ? 'Both versions have the same text.' : `${plural(changed, 'line')} differ${changed === 1 ? 's' : ''}.`}</p>
     <div class="panel diff"><table><thead><tr><th>${title(old)}</th><th>${title(fresh)}</th></tr></thead>
-      <tbody>${rows.map(([left, right]) => html`<tr><td class=${left === right ? '' : left == null ? 'none' : 'removed'}>${left}</td><td class=${left === right ? '' : right == null ? 'none' : 'added'}>${right}</td></tr>`)}</tbody></table></div>`;
+      <tbody>${folded(rows, changed === 0 || showsAll).map(row =>
+        row.hidden
+          ? html`<tr><td colspan="2" class="none"><button class="folded" onClick=${() => setShowsAll(true)}>Show ${plural(row.hidden, 'equal line')}</button></td></tr>`
+          : html`<${LinePair} left=${row[0]} right=${row[1]} />`,
+      )}</tbody></table></div>`;
+}
+
+const coloured = line => line != null && html`<${JsonText} text=${line} />`;
+
+const LinePair = ({ left, right }) =>
+  html`<tr><td class=${left === right ? '' : left == null ? 'none' : 'removed'}>${coloured(left)}</td><td class=${left === right ? '' : right == null ? 'none' : 'added'}>${coloured(right)}</td></tr>`;
+
+const CONTEXT_LINES = 3;
+
+// Replaces equal lines that are far from a change with their number, so that the changes are on the screen.
+function folded(rows, showsAll) {
+  const shown = [];
+  rows.forEach((row, index) => {
+    const near = rows.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1);
+    if (showsAll || near.some(([left, right]) => left !== right)) shown.push(row);
+    else if (shown.at(-1)?.hidden) shown.at(-1).hidden++;
+    else shown.push({ hidden: 1 });
+  });
+  return shown;
 }
 
 const FILES = { AVRO: 'avsc', PROTOBUF: 'proto', JSON: 'json' };

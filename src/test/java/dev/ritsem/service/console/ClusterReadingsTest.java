@@ -14,7 +14,7 @@ class ClusterReadingsTest {
   private final ClusterReader reader =
       new ClusterReader(new FaultyCluster(), new BrokerId(1), Runnable::run);
   private final ClusterReadings readings =
-      new ClusterReadings(new BrokerId(1), new ClusterMonitor(reader, clock), clock, Runnable::run);
+      new ClusterReadings(new ClusterMonitor(reader, clock), clock, Runnable::run);
 
   /** A reading that is still held is returned in place of an equal one. */
   @Test

@@ -9,6 +9,7 @@ import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.wire.registryclient.TestRegistry;
+import dev.ritsem.wire.transport.ClientSoftware;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,6 +116,38 @@ class ConsoleBrowserTest {
   }
 
   @Test
+  void listsShowRetentionAndMembersAndNodesTheirLoad() throws Exception {
+    cluster.createTopic(
+        "limited", 1, 1, Map.of("retention.ms", "7200000", "retention.bytes", "5000000"));
+    browser.open(url + "/topics");
+    browser.awaitText("delete\t2 h or 5 MB per partition");
+
+    browser.open(url + "/partitions");
+    browser.awaitText("limited-0");
+
+    cluster
+        .admin()
+        .alterConsumerGroupOffsets(
+            "idle", Map.of(new TopicPartition("limited", 0), new OffsetAndMetadata(0)))
+        .toCompletableFuture()
+        .join();
+    browser.open(url + "/groups");
+    browser.awaitText("Empty\t0\tlimited");
+
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.send(new ProducerRecord<>("limited", "measured")).get();
+    }
+    browser.open(url + "/nodes");
+    browser.awaitText("Version\n" + ClientSoftware.VERSION);
+    browser.await("/Produce, p99\\n[\\d.,]+ ms/.test(document.body.innerText)", "true");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
   void valuesWithASchemaAreReadableAndSearchable() throws Exception {
     try (KafkaProducer<String, byte[]> producer =
         new KafkaProducer<>(
@@ -214,6 +247,9 @@ class ConsoleBrowserTest {
 
     download();
     browser.await("Object.keys(window.saved || {}).join()", "warnings,hasOlder,hasNewer,records");
+
+    browser.click("Download all matches");
+    browser.await("window.saved.records.length + ' ' + window.saved.warnings.length", "1001 0");
 
     browser.click("Resend page");
     browser.fill("Target topic", "idz");
@@ -458,7 +494,7 @@ class ConsoleBrowserTest {
             "/groups?search=absent",
             "No groups found",
             "/partitions",
-            "all replicas are in sync",
+            "All replicas are in sync",
             "/transactions",
             "No transactional IDs",
             "/nodes/1",

@@ -3,6 +3,7 @@ package dev.ritsem.service.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.limit.MemoryBudget;
 import dev.ritsem.base.time.SystemClock;
@@ -69,14 +70,21 @@ class ConsoleFailuresTest {
   private static final List<Failure> FAILURES =
       List.of(
           new Failure("nothing is wrong", cluster -> {})
-              .shows(HEALTH, "All 3 nodes are up, and all replicas are in sync", "3 of 3")
+              .shows(
+                  HEALTH,
+                  "All 3 nodes are up, and all replicas are in sync",
+                  "3 of 3",
+                  "2 replicas",
+                  "2 KB/s",
+                  "4 ms")
               .shows(TOPICS, "\t9 KB\t3")
-              .shows(PARTITIONS, "None: all replicas are in sync"),
+              .shows(PARTITIONS, "All replicas are in sync", "orders-2\t"),
           new Failure("another node is dead", cluster -> cluster.down.add(3))
               .shows(
                   HEALTH,
                   "Node 3 is down",
                   "2 of 3",
+                  "not in sync",
                   "The partitions recover automatically once node 3")
               .shows(TOPICS, "orders\t", "\t≥ 6 KB\t3")
               .shows(TOPIC + "?tab=partitions", "node 1\t1 2 3")
@@ -194,6 +202,10 @@ class ConsoleFailuresTest {
         HttpRoute.get("/api/deleted-topics", "")
             .option("search", "")
             .answer(call -> HttpReply.json(Map.of("rows", List.of(), "total", 0))));
+    for (String column : List.of("/api/topic-retention", "/api/group-sizes")) {
+      paths.add(
+          HttpRoute.get(column, "").option("name", "").answer(call -> HttpReply.json(List.of())));
+    }
     paths.add(HttpRoute.get("/api/links", "").answer(call -> HttpReply.json(List.of())));
     HttpServer server =
         new HttpServer(
@@ -233,7 +245,7 @@ class ConsoleFailuresTest {
       for (var page : failure.pages().entrySet()) {
         browser.open(url + page.getKey());
         for (String text : page.getValue()) {
-          browser.awaitText(text);
+          awaitWithDetails(text);
         }
         assertThat(browser.errors()).allMatch(error -> refuses && error.contains("Failed to load"));
         browser.screenshot(
@@ -242,6 +254,13 @@ class ConsoleFailuresTest {
       }
       stopServers();
     }
+  }
+
+  private void awaitWithDetails(String text) {
+    browser.await(
+        "document.querySelectorAll('.line').forEach(line => line.open = true); document.body.innerText.includes(%s) || document.body.innerText"
+            .formatted(TextNode.valueOf(text)),
+        "true");
   }
 
   @Test

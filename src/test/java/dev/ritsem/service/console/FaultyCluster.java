@@ -11,6 +11,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.wire.calls.BalanceReport;
 import dev.ritsem.wire.calls.BalancerStatus;
 import dev.ritsem.wire.calls.ConsoleReport;
+import dev.ritsem.wire.calls.NodeLoad;
 import dev.ritsem.wire.calls.RitsemCalls;
 import dev.ritsem.wire.routing.BrokerClient;
 import java.util.HashMap;
@@ -314,7 +315,11 @@ public final class FaultyCluster implements BrokerClient {
     return new RitsemCallHandler(new UserThreads(Runnable::run, 1, () -> 0))
         .add(
             RitsemCalls.DESCRIBE_CONSOLE,
-            request -> new ConsoleReport(consoles.getOrDefault(node, ""), samples(node)))
+            request ->
+                new ConsoleReport(
+                    consoles.getOrDefault(node, ""),
+                    new NodeLoad("1.0.0", 0, 2_000, 1_000, 4.0),
+                    samples(node)))
         .add(
             RitsemCalls.DESCRIBE_CLIENTS,
             empty -> new RitsemCalls.ClientsReport(ClientConnection.usageOf(List.of(client))))

@@ -6,6 +6,7 @@ import dev.ritsem.base.BrokerId;
 import dev.ritsem.client.internal.diagnostics.ClusterState;
 import dev.ritsem.client.internal.diagnostics.ClusterState.Broker;
 import dev.ritsem.wire.calls.ConsoleReport;
+import dev.ritsem.wire.calls.NodeLoad;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +33,7 @@ class OtherConsolesTest {
   }
 
   private static ConsoleReport report(String url) {
-    return new ConsoleReport(url, new TreeMap<>());
+    return new ConsoleReport(url, new NodeLoad("1.0.0", 0, 2_000, 1_000, 4.0), new TreeMap<>());
   }
 
   @Test

@@ -63,7 +63,10 @@ class RitsemCallsTest {
     assertRoundTrip(
         RitsemCalls.DESCRIBE_CONSOLE,
         new RitsemCalls.ConsoleRequest("records"),
-        new ConsoleReport("http://node-1", new TreeMap<>(Map.of(29L, 1.5))));
+        new ConsoleReport(
+            "http://node-1",
+            new NodeLoad("1.0.0", 0, 2_000, 1_000, 4.0),
+            new TreeMap<>(Map.of(29L, 1.5))));
   }
 
   @Test

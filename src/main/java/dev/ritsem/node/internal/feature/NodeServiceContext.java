@@ -18,6 +18,7 @@ import dev.ritsem.broker.log.config.TopicSettings;
 import dev.ritsem.broker.metadata.history.HistoryImage;
 import dev.ritsem.broker.metadata.history.HistoryRequest.RecordChanges;
 import dev.ritsem.broker.metadata.topic.TopicsImage;
+import dev.ritsem.broker.metrics.MetricName;
 import dev.ritsem.broker.security.access.EnvelopeUser;
 import dev.ritsem.broker.security.access.RequestAccess;
 import dev.ritsem.broker.server.delivery.DelayedDelivery;
@@ -31,6 +32,7 @@ import dev.ritsem.client.internal.diagnostics.ClusterReader;
 import dev.ritsem.service.NodeProbes;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.TopicSettingChoice;
+import dev.ritsem.wire.calls.NodeLoad;
 import dev.ritsem.wire.calls.RecordedChange;
 import dev.ritsem.wire.calls.RitsemCall;
 import dev.ritsem.wire.registryclient.SchemaDecoder;
@@ -38,11 +40,13 @@ import dev.ritsem.wire.routing.BrokerClient;
 import dev.ritsem.wire.routing.ClusterClient;
 import dev.ritsem.wire.routing.LocalMetadata;
 import dev.ritsem.wire.routing.Retries;
+import dev.ritsem.wire.transport.ClientSoftware;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,7 +71,14 @@ final class NodeServiceContext implements ServiceContext {
   private static final int RETRY_MS_MAX = 1_000;
   private static final int THREADS = 2;
 
+  private static final MetricName PRODUCE_TIME =
+      MetricName.of("kafka.network", "RequestMetrics", "99thPercentile")
+          .tagged("name", "TotalTimeMs");
+  private static final MetricName TOPIC_RATE =
+      MetricName.of("kafka.server", "BrokerTopicMetrics", "OneMinuteRate");
+
   private final NodeContext node;
+  private final long startedMs;
   private final HttpFeature http;
   private final NodeProbes probes;
   private final Retries retries;
@@ -78,6 +89,7 @@ final class NodeServiceContext implements ServiceContext {
 
   NodeServiceContext(NodeContext node, HttpFeature http, NodeProbes probes) {
     this.node = node;
+    this.startedMs = node.clock().nowMs();
     this.http = http;
     this.probes = probes;
     this.retries =
@@ -146,6 +158,21 @@ final class NodeServiceContext implements ServiceContext {
   @Override
   public LocalMetadata metadata() {
     return new ImageMetadata(node.images());
+  }
+
+  @Override
+  public NodeLoad load() {
+    OptionalDouble produceMs = node.metrics().value(PRODUCE_TIME, List.of(ApiKeys.PRODUCE.name));
+    return new NodeLoad(
+        ClientSoftware.VERSION,
+        startedMs,
+        rate("BytesInPerSec"),
+        rate("BytesOutPerSec"),
+        produceMs.isPresent() ? produceMs.getAsDouble() : null);
+  }
+
+  private double rate(String name) {
+    return node.metrics().value(TOPIC_RATE.tagged("name", name), List.of()).orElse(0);
   }
 
   @Override

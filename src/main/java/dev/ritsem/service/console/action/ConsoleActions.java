@@ -110,6 +110,16 @@ public final class ConsoleActions {
                     .option("search", "Only IDs that contain this text."),
                 TransactionViews::list),
             actions.read(
+                HttpRoute.get(
+                        "/api/topic-retention",
+                        "Returns the cleanup policy and retention of some topics.")
+                    .option("name", "A topic; may be repeated up to 50 times."),
+                ListColumns::retention),
+            actions.read(
+                HttpRoute.get("/api/group-sizes", "Counts the members of some consumer groups.")
+                    .option("name", "A group; may be repeated up to 50 times."),
+                ListColumns::members),
+            actions.read(
                 HttpRoute.get("/api/topics/{topic}/content", "Counts a topic's records."),
                 TopicActions::content),
             actions.read(

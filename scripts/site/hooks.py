@@ -10,6 +10,10 @@ ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 TOP_LEVEL = ["README.md", "getting-started.md", "concepts", "guides", "reference", "benchmarks.md", "internals"]
 ARTIFACTS = ["ritsem-client", "ritsem"]
+# Files that the site shares with the console, or that scripts/docs downloads.
+ASSETS = [ROOT / "src/main/resources/dev/ritsem/service/console/icon.svg", ROOT / "target/docs-tools/package/dist/mermaid.min.js"]
+# Someone who searches usually wants to do something, not to know how it is implemented.
+SEARCH_BOOSTS = {"guides": 3, "getting-started.md": 3, "concepts": 3, "internals": 0.1}
 IMAGES = {".gif", ".jpg", ".png", ".svg"}
 
 # Code is matched first, so that text in it is never taken for a link.
@@ -24,6 +28,8 @@ def on_files(files, config):
     for path in linked_repository_files():
         content = path.read_bytes() if path.suffix in IMAGES else repository_page(path)
         files.append(File.generated(config, site_path(path), content=content))
+    for path in ASSETS:
+        files.append(File.generated(config, path.name, abs_src_path=str(path)))
     for artifact in ARTIFACTS:
         javadoc = ROOT / "target" / "artifacts" / f"{artifact}-javadoc"
         for path in filter(Path.is_file, javadoc.rglob("*")):
@@ -37,6 +43,11 @@ def on_page_markdown(markdown, page, **_):
         page.meta["search"] = {"exclude": True}
         return markdown
     markdown = with_site_links(markdown, DOCS / page.file.src_uri)
+    page.meta["search"] = {"boost": SEARCH_BOOSTS.get(page.file.src_uri.split("/")[0], 1)}
+    if page.is_homepage:
+        # The template has its own introduction.
+        page.meta |= {"template": "home.html", "title": "Home", "hide": ["navigation", "toc"], "search": {"exclude": True}}
+        return markdown[markdown.index("\n## ") :]
     return with_javadoc_links(markdown) if page.file.src_uri == "reference/java-api.md" else markdown
 
 

@@ -7,15 +7,25 @@ hooks: [hooks.py]
 
 theme:
   name: material
+  custom_dir: theme
+  logo: icon.svg
+  favicon: icon.svg
   font: false
   features: [content.code.copy, navigation.footer, navigation.indexes, search.highlight]
   palette:
     - media: "(prefers-color-scheme: light)"
       scheme: default
+      primary: custom
+      accent: custom
       toggle: {icon: material/weather-night, name: Switch to dark mode}
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
+      primary: custom
+      accent: custom
       toggle: {icon: material/weather-sunny, name: Switch to light mode}
+
+extra_css: [site.css]
+extra: {generator: false}
 
 not_in_nav: /repository/
 validation:

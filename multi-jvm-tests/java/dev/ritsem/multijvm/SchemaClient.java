@@ -80,7 +80,7 @@ enum SchemaClient {
     return run(command, registry, more.toArray(String[]::new));
   }
 
-  private static String python() {
+  static String python() {
     for (String python : List.of(OWN_PYTHON.toString(), "python3")) {
       if (succeeds(python, "-c", "from confluent_kafka.schema_registry import avro, protobuf")) {
         return python;
@@ -96,7 +96,7 @@ enum SchemaClient {
     return OWN_PYTHON.toString();
   }
 
-  private static String nodeProgram() {
+  static String nodeProgram() {
     assumeTrue(succeeds("node", "--version"), "Node.js is not installed");
     Path program = INSTALLED.resolve("schemas.js");
     try {

@@ -1,4 +1,4 @@
-# Publishes a release when a tag such as v0.1.0 is pushed. docs/internals/releasing.md lists the secrets and variables.
+# Publishes a release when a tag such as v1.0.0 is pushed. docs/internals/releasing.md lists the secrets and variables.
 name: Release
 
 on:
@@ -12,21 +12,24 @@ jobs:
   test:
     uses: ./.github/workflows/nightly.yml
 
+  advisories:
+    uses: ./.github/workflows/advisories.yml
+
   build:
-    needs: test
+    needs: [test, advisories]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     # The distribution that the image is based on.
-    container: debian:12
+    container: debian:12-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git binutils curl libatomic1
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
       - run: git config --global --add safe.directory '*'
       - name: Check that the tag matches the version
         run: grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
       - uses: ./.github/actions/tools
       - run: scripts/release --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@330a01c490aca151604b8cf639adc76d48f6c5d4 # v5.0.0
         with:
           name: unsigned
           path: target/release
@@ -38,8 +41,8 @@ jobs:
     timeout-minutes: 10
     environment: release
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
         with:
           name: unsigned
           path: target/release
@@ -50,7 +53,7 @@ jobs:
       - env:
           SIGNING_KEY_ID: ${{ vars.SIGNING_KEY_ID }}
         run: scripts/sign-release "$SIGNING_KEY_ID" target/release
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@330a01c490aca151604b8cf639adc76d48f6c5d4 # v5.0.0
         with:
           name: release
           path: target/release
@@ -63,7 +66,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
         with:
           name: release
           path: release

@@ -10,13 +10,13 @@
 
   <groupId>dev.ritsem.examples</groupId>
   <artifactId>ritsem-examples</artifactId>
-  <version>0.2.0</version>
+  <version>1.0.0</version>
   <name>Examples of Ritsem</name>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <ritsem.version>0.2.0</ritsem.version>
+    <ritsem.version>1.0.0</ritsem.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
   </properties>

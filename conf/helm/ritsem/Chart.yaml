@@ -2,5 +2,5 @@ apiVersion: v2
 name: ritsem
 description: A cluster of Ritsem, a replicated commit log that speaks Kafka's protocol
 type: application
-version: 0.2.0
-appVersion: 0.2.0
+version: 1.0.0
+appVersion: 1.0.0

@@ -131,8 +131,8 @@ public final class ClosedLogs {
   /**
    * Takes out the state of a log.
    *
-   * @param checkpoints of the partition: if they differ, an older version or Apache Kafka has used
-   *     the directory since the file was written
+   * @param checkpoints of the partition: if they differ, Apache Kafka has used the directory since
+   *     the file was written
    * @return null if the log must be opened
    */
   public @Nullable ClosedLog take(TopicIdPartition id, OpenState checkpoints) {

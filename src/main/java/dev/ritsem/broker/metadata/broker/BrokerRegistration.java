@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param inControlledShutdown whether the broker is about to stop: it hands over its leaderships,
  *     cannot be elected and joins no ISR, until it restarts
  * @param endpoints in the order of the broker's listeners
- * @param logDirs the broker's log directories; empty for a broker of an earlier version
+ * @param logDirs the broker's log directories
  * @param demotion why the broker is sick, as a clause; null if it is not. Until it is well again or
  *     restarts, it is treated like one in controlled shutdown
  */

@@ -78,8 +78,8 @@ public sealed interface QuorumMessage extends ControlMessage {
   }
 
   /**
-   * The vote of a voter whose log has lost entries. It is a message of its own so that a writer of
-   * an earlier version drops it instead of counting it.
+   * The vote of a voter whose log has lost entries. It is a message of its own so that no writer
+   * can count it by mistake.
    *
    * @param flushed the end that the log had
    */

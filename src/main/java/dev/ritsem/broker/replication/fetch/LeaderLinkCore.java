@@ -160,7 +160,7 @@ public final class LeaderLinkCore implements LeaderLink {
   }
 
   private void send(LinkedPartition following, FollowerFetchRequest fetch, long allowedBytes) {
-    reportMemory(/* repeats= */ false);
+    reportMemory();
     if (fetch.purpose() != FollowerFetchRequest.Purpose.CONFIRM) {
       following.fetches(++lastFetchId, fetch);
       fetches.put(lastFetchId, following);
@@ -359,8 +359,7 @@ public final class LeaderLinkCore implements LeaderLink {
           "nothing received from the leader for " + keepalive.deadAfterMs() + " ms");
       return;
     }
-    // Repeated, because leaders of earlier versions forget a shortage when any connection ends.
-    reportMemory(/* repeats= */ true);
+    reportMemory();
     if (keepalive.isPingDue()) {
       keepalive.sent();
       transport.sendPing();
@@ -368,9 +367,9 @@ public final class LeaderLinkCore implements LeaderLink {
     scheduleKeepalive();
   }
 
-  private void reportMemory(boolean repeats) {
+  private void reportMemory() {
     boolean isShort = transport.isShortOfMemory();
-    if (isShort != hasReportedShortage || (isShort && repeats)) {
+    if (isShort != hasReportedShortage) {
       hasReportedShortage = isShort;
       transport.sendMemory(isShort);
     }

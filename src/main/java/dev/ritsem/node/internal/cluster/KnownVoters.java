@@ -36,7 +36,7 @@ public final class KnownVoters {
    * The lines of the file.
    *
    * @param voters in the form of {@code controller.quorum.voters}
-   * @param basis the settings for which they count; empty in files of earlier versions
+   * @param basis the settings for which they count; empty if the file is cut short
    */
   private record Content(String voters, Optional<String> basis) {}
 
@@ -156,12 +156,7 @@ public final class KnownVoters {
       return Optional.empty();
     }
     Content content = read();
-    boolean counts =
-        content
-            .basis()
-            .map(basis()::equals)
-            .orElseGet(() -> !toAsk.isEmpty() && addresses(content.voters()).containsAll(toAsk));
-    return counts ? Optional.of(content.voters()) : Optional.empty();
+    return content.basis().filter(basis()::equals).map(_ -> content.voters());
   }
 
   private Content read() throws IOException {
@@ -176,11 +171,5 @@ public final class KnownVoters {
             + "="
             + String.join(",", settings.get(QuorumRoles.BOOTSTRAP_SERVERS))
         : ClusterSettings.VOTERS.name() + "=" + String.join(",", voters);
-  }
-
-  private static List<NodeAddress> addresses(String voters) {
-    return Arrays.stream(voters.split(",", -1))
-        .map(voter -> NodeAddress.read(voter.substring(voter.indexOf('@') + 1)).orElseThrow())
-        .toList();
   }
 }

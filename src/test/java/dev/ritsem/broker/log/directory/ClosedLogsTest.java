@@ -235,7 +235,7 @@ class ClosedLogsTest {
     stopAfter("b");
     byte[] old = disk.content(FILE);
     stopAfter("c");
-    // An older version would not have replaced the file.
+    // Apache Kafka would not have replaced the file.
     disk.put(FILE, old);
 
     assertThat(start().takeClosed(ID)).isNull();

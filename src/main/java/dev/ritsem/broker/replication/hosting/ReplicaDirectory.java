@@ -82,6 +82,9 @@ final class ReplicaDirectory implements LogHome {
   private final TruncationCheckpoints truncations;
   private final DirectoryTrash trash;
 
+  /** A failed open may have left files of these names that are not in {@link #found} yet. */
+  private final Set<TopicPartition> uninspected = ConcurrentHashMap.newKeySet();
+
   /**
    * Directories of partitions that lay here when the node started or were made since, until they
    * are removed.
@@ -366,6 +369,7 @@ final class ReplicaDirectory implements LogHome {
     }
     directory.restoreIfEmptied();
     trash.makeWayFor(id.topicPartition());
+    inspectLeftFiles(id.topicPartition());
     if (trash.contains(id)) {
       takeFromTrash(id);
     }
@@ -757,14 +761,20 @@ final class ReplicaDirectory implements LogHome {
 
   /** A new topic of the same name must delete these files first. */
   private void noteLeftFiles(TopicPartition partition, LogIoException failure) {
+    uninspected.add(partition);
     try {
-      for (PartitionDirectory one : directory.partitions()) {
-        if (one.partition().equals(partition)) {
-          found.put(partition, one);
-        }
-      }
+      inspectLeftFiles(partition);
     } catch (LogIoException e) {
       failure.addSuppressed(e);
+    }
+  }
+
+  private void inspectLeftFiles(TopicPartition partition) {
+    if (uninspected.contains(partition)) {
+      directory.partitions().stream()
+          .filter(one -> one.partition().equals(partition))
+          .forEach(one -> found.put(partition, one));
+      uninspected.remove(partition);
     }
   }
 

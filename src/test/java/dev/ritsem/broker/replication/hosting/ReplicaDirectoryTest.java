@@ -164,6 +164,20 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void aTopicIsUndeletedAlthoughItsSuccessorHasLeftFilesThatCouldNotBeRead() {
+    before(OLD);
+    ReplicaDirectory home = home();
+    home.moveToTrash(new TopicIdPartition(OLD, NAME), null, true);
+    disk.beforeOpen(() -> disk.refuseOpen(!disk.filesBelow(METADATA.getParent()).isEmpty()));
+    assertThatThrownBy(() -> open(home, NEW)).hasMessageContaining("Too many open files");
+    disk.beforeOpen(() -> {});
+    disk.refuseOpen(false);
+    home.moveToTrash(new TopicIdPartition(NEW, NAME), null, false);
+
+    assertThat(open(home, OLD).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
   void aRecreatedTopicInheritsNoOffsetsFromFilesThatAreAlreadyGone() {
     before(OLD);
     ReplicaDirectory home = home();

@@ -42,7 +42,8 @@ public record HttpAddress(String host, int port) {
             SingleSignOn.CLIENT_ID,
             SingleSignOn.AUTHORIZATION_URL,
             SingleSignOn.TOKEN_URL,
-            SingleSignOn.SCOPE));
+            SingleSignOn.SCOPE,
+            SingleSignOn.LISTENER));
   }
 
   /** The address in force; empty if the node serves no HTTP. */

@@ -176,24 +176,53 @@ public final class HttpLogin implements AutoCloseable {
             ? (keys == null ? plaintext(settings, credentials) : null)
             : choice.users().equals(keysOf) ? keys : choice.users().load(settings, credentials);
     ListenerSecurity tokens =
-        SingleSignOn.of(settings)
-            .map(_ -> tokenListener(settings))
+        tokenListener(settings)
             .map(one -> one.equals(choice.users()) ? users : one.load(settings, credentials))
             .orElse(null);
     return new HttpLogin(choice.proof(), users, tokens, keys, clock);
   }
 
-  private static Demand tokenListener(Settings settings) {
-    return SocketServerSettings.of(settings).listeners().stream()
-        .map(listener -> Demand.of(settings, listener))
-        .filter(one ->
-            one.protocol().name().startsWith("SASL")
-                && TokenLogin.isEnabled(settings, one.listener().name()))
-        .findFirst()
-        .orElseThrow(() ->
-            new SettingsException(
-                SingleSignOn.CLIENT_ID.name()
-                    + " requires a listener with OAUTHBEARER in sasl.enabled.mechanisms"));
+  /**
+   * Checks the settings of single sign-on, without loading keys.
+   *
+   * @throws SettingsException if it could not work, or would admit more than its listener
+   */
+  public static void checkSingleSignOn(Settings settings) {
+    var _ = tokenListener(settings);
+  }
+
+  private static Optional<Demand> tokenListener(Settings settings) {
+    if (SingleSignOn.of(settings).isEmpty()) {
+      return Optional.empty();
+    }
+    String wanted = settings.get(SingleSignOn.LISTENER);
+    List<Demand> candidates =
+        SocketServerSettings.of(settings).listeners().stream()
+            .filter(listener -> wanted.isEmpty() || listener.name().equalsIgnoreCase(wanted))
+            .map(listener -> Demand.of(settings, listener))
+            .filter(one ->
+                one.protocol().name().startsWith("SASL")
+                    && TokenLogin.isEnabled(settings, one.listener().name()))
+            .toList();
+    if (candidates.size() != 1) {
+      throw new SettingsException(
+          "Single sign-on needs one listener with OAUTHBEARER in sasl.enabled.mechanisms, but there are %s. Enable the mechanism, or choose a listener with %s"
+              .formatted(candidates.size(), SingleSignOn.LISTENER.name()));
+    }
+    Demand chosen = candidates.getFirst();
+    Choice choice = Choice.of(settings);
+    if (choice.proof() == ClientProof.CERTIFICATE) {
+      throw new SettingsException(
+          "Single sign-on is not possible, because HTTP clients log in with the certificates of listener %s. Add a listener with passwords, or remove %s"
+              .formatted(choice.users().listener().name(), SingleSignOn.CLIENT_ID.name()));
+    }
+    if (TokenLogin.needsCertificate(settings, chosen.listener().name())
+        && !chosen.equals(choice.keys())) {
+      throw new SettingsException(
+          "Single sign-on would accept the tokens of listener %s without the certificate that it requires. Choose another one with %s"
+              .formatted(chosen.listener().name(), SingleSignOn.LISTENER.name()));
+    }
+    return Optional.of(chosen);
   }
 
   private static @Nullable ListenerSecurity plaintext(
@@ -224,7 +253,7 @@ public final class HttpLogin implements AutoCloseable {
    * @param tried whether it has sent a password
    */
   String question(boolean tried) {
-    if (tokens != null && proof != ClientProof.CERTIFICATE) {
+    if (tokens != null) {
       return tried ? "invalid username, password or token" : "log in with a password or a token";
     }
     return switch (proof) {

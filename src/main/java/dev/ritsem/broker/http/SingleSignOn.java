@@ -36,6 +36,12 @@ public record SingleSignOn(
           .documentation("The scopes that the console requests, separated by spaces.")
           .build();
 
+  static final Setting<String> LISTENER =
+      Setting.ofString("ritsem.http.oauth.listener.name", "")
+          .documentation(
+              "The listener whose OAUTHBEARER settings check the tokens of HTTP clients. Required for single sign-on if several listeners have that mechanism.")
+          .build();
+
   private static Setting<String> url(String name, String documentation) {
     return Setting.ofString(name, "")
         .rule("an https URL with a path", url -> url.isEmpty() || URL.matcher(url).matches())

@@ -11,6 +11,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,12 @@ public final class TokenLogin {
                 .get(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG)
             instanceof List<?> names
         && names.contains(MECHANISM);
+  }
+
+  /** Whether a token alone is not enough for a listener with SASL. */
+  public static boolean needsCertificate(Settings settings, String listener) {
+    return settings.isGiven(TlsSettings.CLIENT_AUTH.forListener(listener))
+        && ClientProof.of(settings, listener, SecurityProtocol.SSL) == ClientProof.CERTIFICATE;
   }
 
   /** The principal of a token; empty if the listener does not accept it. May block. */

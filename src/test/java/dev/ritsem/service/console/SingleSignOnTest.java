@@ -1,6 +1,7 @@
 package dev.ritsem.service.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.broker.security.TokenIssuer;
@@ -11,6 +12,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,6 +114,25 @@ class SingleSignOnTest {
     try (StartedNode _ = start(Map.of())) {
       assertThat(me(valid).statusCode()).as("without single sign-on").isEqualTo(401);
     }
+  }
+
+  @Test
+  void aNodeDoesNotGuessWhichListenerChecksTheTokens() {
+    Map<String, String> two = new HashMap<>(provider.nodeSettings());
+    two.put("listeners", "INSIDE://localhost:0,CLIENTS://localhost:0,OTHERS://localhost:0");
+    two.put(
+        "listener.security.protocol.map",
+        "INSIDE:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,OTHERS:SASL_PLAINTEXT");
+    two.put("listener.name.others.sasl.enabled.mechanisms", "OAUTHBEARER");
+    assertThatThrownBy(() -> start(two).close())
+        .hasMessageContaining("ritsem.http.oauth.listener.name");
+
+    two.put("ritsem.http.oauth.listener.name", "others");
+    start(two).close();
+
+    two.remove("ritsem.http.oauth.token.endpoint.url");
+    assertThatThrownBy(() -> start(two).close())
+        .hasMessageContaining("ritsem.http.oauth.token.endpoint.url is required");
   }
 
   private HttpResponse<String> me(String token) throws Exception {

@@ -118,6 +118,7 @@ public final class HttpFeature implements Feature {
 
   @Override
   public void start(NodeContext node) {
+    HttpLogin.checkSingleSignOn(node.settings());
     // The phases are skipped when a node is killed, and the port would stay in use.
     node.shutdown().onEnd(this::stop);
   }

@@ -111,7 +111,7 @@ final class ClusterViews {
             : (series.equals(ClusterHistory.RECORDS)
                     || series.equals(ClusterHistory.LATENCY)
                     || (series.equals(ClusterHistory.LAG)
-                        && VisibleParts.seesAllGroups(call, groups)))
+                        && VisibleParts.seesAllLag(call, groups, known)))
                 && call.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE);
     if (!isVisible) {
       throw HttpException.notFound(subject);

@@ -65,8 +65,7 @@ final class HealthPage {
             call.after(readings.disks(whole))
                 // They are read less often than the topics.
                 .thenApply(disks -> disks.of(whole.topics().keySet()))
-                .thenCombine(
-                    lags, (disks, all) -> health(call, VisibleParts.of(call, whole), disks, all)))
+                .thenCombine(lags, (disks, all) -> health(call, whole, disks, all)))
         .thenCombine(
             connected, (view, connectors) -> view.with(HealthRules.with(view.health(), connectors)))
         .thenCombine(
@@ -80,7 +79,8 @@ final class HealthPage {
   }
 
   private HealthView health(
-      HttpCall call, ClusterState known, LogDirectories disks, GroupLags all) {
+      HttpCall call, ClusterState whole, LogDirectories disks, GroupLags all) {
+    ClusterState known = VisibleParts.of(call, whole);
     GroupLags lags = VisibleParts.of(call, all);
     return new HealthView(
         known.clusterId(),
@@ -94,7 +94,9 @@ final class HealthPage {
             .toList(),
         disks.missing(),
         readings.rates.latest().map(TopicRates::total).orElse(null),
-        VisibleParts.seesAllGroups(call, all) ? ClusterPicture.totalLag(lags).orElse(null) : null,
+        VisibleParts.seesAllLag(call, all, whole)
+            ? ClusterPicture.totalLag(lags).orElse(null)
+            : null,
         behind(lags));
   }
 

@@ -97,6 +97,11 @@ final class VisibleParts {
         && all.groups().stream().allMatch(group -> mayDescribe(call, group));
   }
 
+  /** Whether the user may describe all groups and all topics. */
+  static boolean seesAllLag(HttpCall call, GroupLags all, ClusterState known) {
+    return seesAllGroups(call, all) && of(call, known).topics().size() == known.topics().size();
+  }
+
   /** A group with the topics that the user may see; nothing if it may not see the group. */
   static Function<GroupLag, Stream<GroupLag>> groups(HttpCall call) {
     Map<String, Boolean> topics = new HashMap<>();

@@ -44,7 +44,8 @@ function theme(next) {
   if (next) localStorage.setItem('theme', next);
   const chosen =
     localStorage.getItem('theme') || (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
-  document.documentElement.dataset.theme = chosen;
+  const { dataset } = document.documentElement;
+  if (dataset.theme !== chosen) dataset.theme = chosen;
   return chosen;
 }
 

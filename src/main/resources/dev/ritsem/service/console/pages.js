@@ -142,7 +142,7 @@ const catchesUp = group =>
   keepsUp(group) || group.lag == null
     ? '–'
     : group.catchUpSeconds < 0
-      ? html`<span class="warn">not catching up</span>`
+      ? html`<span class="warn">no</span>`
       : 'in ' + duration(group.catchUpSeconds);
 
 const Missing = ({ groups }) =>
@@ -158,15 +158,15 @@ export function GroupsPage() {
         title: 'Group',
         sort: 'name',
         cell: row =>
-          html`${groupLink(row.group)}${!keepsUp(row) && html`<div class="small muted">${row.verdict}</div>`}`,
+          html`${groupLink(row.group)}${!keepsUp(row) && html`<div class="small muted reason" title=${row.verdict}>${row.verdict}</div>`}`,
       },
       { title: 'Time lag', sort: 'seconds', class: 'number', cell: behindBy },
       { title: 'Record lag', sort: 'lag', class: 'number', cell: row => count(row.lag) },
-      { title: 'Up to date', class: 'number minor', cell: catchesUp },
+      { title: 'Catches up', class: 'number minor', cell: catchesUp },
       {
         title: 'State',
         class: 'minor',
-        cell: row => (row.state === 'Empty' && row.lag > 0 ? html`<span class="warn">no members</span>` : row.state),
+        cell: row => (row.state === 'Empty' && row.lag > 0 ? html`<span class="warn">Empty</span>` : row.state),
       },
       { title: 'Members', class: 'number minor', cell: row => count(row.more) },
       { title: 'Topics', class: 'minor', cell: topicsOf },
@@ -183,7 +183,7 @@ export function GroupPage({ name }) {
     <div class="figures">
       <${Figure} value=${behindBy(group)} name="time lag" />
       <${Figure} value=${count(group.lag)} name="record lag" />
-      <${Figure} value=${catchesUp(group)} name="up to date" />
+      <${Figure} value=${catchesUp(group)} name="catches up" />
       <${Figure} value=${group.state} name=${`${group.type} protocol, coordinated by node ${group.coordinator}`} />
     </div>
     <h2>Record lag</h2><${Trend} series=${'groups/' + encodeURIComponent(name)} value=${group.lag} format=${count} />

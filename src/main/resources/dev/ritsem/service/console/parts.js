@@ -320,7 +320,13 @@ export function Trend({ title, series, value, format }) {
             incrs: [60, 300, 900, 1800, 3600],
             values: (_chart, ticks) => ticks.map(clock),
           },
-          { ...axis, size: 64, space: 24, values: (_chart, ticks) => ticks.map(format) },
+          {
+            ...axis,
+            size: 64,
+            space: 24,
+            values: (_chart, ticks) =>
+              ticks.map(tick => (tick < 10000 ? format(tick) : tick.toLocaleString('en', { notation: 'compact' }))),
+          },
         ],
         series: [
           {},
@@ -353,9 +359,12 @@ export function Trend({ title, series, value, format }) {
     const timers = [setInterval(add, 2000), setInterval(read, 60000)];
     const resize = new ResizeObserver(() => chart.setSize(size()));
     resize.observe(place.current);
+    const themes = new MutationObserver(() => chart.redraw());
+    themes.observe(document.documentElement, { attributeFilter: ['data-theme'] });
     return () => {
       timers.forEach(clearInterval);
       resize.disconnect();
+      themes.disconnect();
       chart.destroy();
     };
   }, [series]);

@@ -36,6 +36,8 @@ external:
   host: ""
   # Pod N has this port plus N.
   firstPort: 30094
+  # The address ranges that may connect, such as [10.0.0.0/8]. Empty for everyone, which includes all pods.
+  sourceRanges: []
   # For the Services; {N} is replaced here too.
   annotations: {}
 
@@ -75,6 +77,8 @@ storage:
 updateStrategy: RollingUpdate
 # How long a pod that is deleted, evicted or updated keeps its node running while "ritsem can-restart" says no.
 restartWaitSeconds: 3600
+# How long a node may take to find the other nodes and recover its logs, before Kubernetes restarts it.
+startupSeconds: 21600
 
 podAnnotations: {}
 nodeSelector: {}
@@ -84,8 +88,10 @@ tolerations: []
 backup:
   # s3://BUCKET/PREFIX, or /backup with claimName. Empty for no backup.
   to: ""
-  # Restores from that location with a Job, instead of backing up to it. The options are then those of "ritsem restore".
+  # Restores from that location with a Job, instead of backing up to it.
   restore: false
+  # For that, in place of options; for example [--at, "2027-01-08T14:00Z", --set, retention.ms=-1].
+  restoreOptions: []
   # An existing PersistentVolumeClaim, which is mounted at /backup.
   claimName: ""
   # Required with tlsSecret: a Secret with client.properties and the files that it names, mounted at /etc/ritsem/backup.

@@ -40,6 +40,15 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
+{{/* A value as Ritsem reads it. Helm takes all numbers for floats, and would print large ones in scientific notation. */}}
+{{- define "ritsem.text" -}}
+{{- if kindIs "string" . }}{{ . }}
+{{- else if kindIs "slice" . }}{{ range $index, $one := . }}{{ if $index }},{{ end }}{{ include "ritsem.text" $one }}{{ end }}
+{{- else if and (kindIs "float64" .) (gt . 9007199254740992.0) }}{{ fail (printf "put quotes around the number %v, or Helm rounds it" .) }}
+{{- else }}{{ toJson . }}
+{{- end }}
+{{- end }}
+
 {{- define "ritsem.properties" -}}
 {{- if or (lt (int .Values.voters) 1) (gt (int .Values.voters) (int .Values.replicas)) }}
 {{- fail "voters must be between 1 and replicas" }}
@@ -62,7 +71,6 @@ controller.quorum.voters={{ join "," $voters }}
 log.dirs=/var/lib/kafka/data/log
 ritsem.http.address=0.0.0.0:8080
 {{- range $name, $value := .Values.config }}
-{{- /* Without toJson, Helm prints large numbers in scientific notation. */}}
-{{ $name }}={{ if or (kindIs "string" $value) (kindIs "slice" $value) }}{{ join "," $value | replace "\\" "\\\\" | replace "\n" "\\n" }}{{ else }}{{ toJson $value }}{{ end }}
+{{ $name }}={{ include "ritsem.text" $value | replace "\\" "\\\\" | replace "\n" "\\n" }}
 {{- end }}
 {{- end }}

@@ -8,13 +8,26 @@
 {{- end }}
 {{- $labels := include "ritsem.backupLabels" $ }}
 {{- if .restore }}
+# Has an address for each node that is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $.Release.Name }}-ready
+  labels: {{ $labels }}
+spec:
+  clusterIP: None
+  selector: {{ include "ritsem.labels" $ }}
+  ports:
+    - {name: kafka, port: 9092}
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $.Release.Name }}-restore
+  # A Job cannot be changed, so other options make a new one.
+  name: {{ $.Release.Name }}-restore-{{ list . $.Values.image | toJson | sha256sum | trunc 8 }}
   labels: {{ $labels }}
 spec:
-  # The first attempts may come before the nodes are ready. A later one resumes where the last has ended.
+  # An attempt resumes where the last one has ended.
   backoffLimit: 10
 {{- else }}
 apiVersion: apps/v1
@@ -38,6 +51,19 @@ spec:
       {{- with .serviceAccountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}
+      {{- if .restore }}
+      # With fewer nodes, the topics would get fewer replicas.
+      initContainers:
+        - name: await-nodes
+          {{- include "ritsem.container" $ | nindent 10 }}
+          command:
+            - bash
+            - -c
+            - |
+              until [ "$(getent ahosts {{ $.Release.Name }}-ready.{{ $.Release.Namespace }}.svc | grep -c STREAM)" -ge {{ int $.Values.replicas }} ]; do
+                echo "Waiting until all nodes are ready" && sleep 5
+              done
+      {{- end }}
       containers:
         - name: backup
           {{- include "ritsem.container" $ | nindent 10 }}
@@ -56,8 +82,8 @@ spec:
             {{- if $.Values.tlsSecret }}
             - --command-config=/etc/ritsem/backup/client.properties
             {{- end }}
-            {{- range .options }}
-            - {{ quote . }}
+            {{- range (.restore | ternary .restoreOptions .options) }}
+            - {{ include "ritsem.text" . | quote }}
             {{- end }}
           env: {{ toJson .env }}
           resources: {{ toJson .resources }}

@@ -3,6 +3,9 @@
 {{- if not (has .type (list "LoadBalancer" "NodePort")) }}
 {{- fail (printf "external.type is %s, but must be LoadBalancer, NodePort or empty" .type) }}
 {{- end }}
+{{- if not (or $.Values.tlsSecret .sourceRanges) }}
+{{- fail "without tlsSecret, external access requires external.sourceRanges: anyone who connects can change everything" }}
+{{- end }}
 {{- range $number := until (int $.Values.replicas) }}
 {{- $port := add $.Values.external.firstPort $number }}
 ---
@@ -15,6 +18,13 @@ metadata:
   annotations: {{ toJson $.Values.external.annotations | replace "{N}" (toString $number) }}
 spec:
   type: {{ $.Values.external.type }}
+  {{- with $.Values.external.sourceRanges }}
+  # Keeps the clients' addresses, which the NetworkPolicy checks. A node port then works only on the pod's host.
+  externalTrafficPolicy: Local
+  {{- if eq $.Values.external.type "LoadBalancer" }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  {{- end }}
   # Also while the pod waits for a safe restart.
   publishNotReadyAddresses: true
   selector:

@@ -18,6 +18,7 @@ spec:
     - from: {{ toJson .Values.networkPolicy.httpClients }}
       ports: [{port: 8080}, {port: 8081}, {port: 8082}]
     {{- if .Values.external.type }}
-    - ports: [{port: 9094}]
+    - from: [{{ range .Values.external.sourceRanges }}{ipBlock: {cidr: {{ quote . }}}}, {{ end }}]
+      ports: [{port: 9094}]
     {{- end }}
 {{- end }}

@@ -85,7 +85,7 @@ spec:
           startupProbe:
             httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
             periodSeconds: 2
-            failureThreshold: 300
+            failureThreshold: {{ div .Values.startupSeconds 2 }}
             terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}

@@ -102,6 +102,50 @@ class HelmChartIT {
   }
 
   @Test
+  void aNumberThatHelmWouldRoundIsRefused(@TempDir Path directory) throws IOException {
+    Path values =
+        Files.writeString(
+            directory.resolve("values.yaml"),
+            "config: {log.flush.interval.messages: 9223372036854775807}");
+
+    assertThatThrownBy(() -> HelmChart.render("--values=" + values))
+        .hasMessageContaining("put quotes around");
+  }
+
+  @Test
+  void externalAccessIsLimitedToItsSourceRanges() {
+    String external = "--set=external.type=LoadBalancer,external.host=kafka-{N}.example";
+    HelmChart chart = HelmChart.render(external, "--set=external.sourceRanges={10.0.0.0/8}");
+
+    assertThat(chart.resource("Service", "ritsem-2-external").path("spec").toString())
+        .contains("10.0.0.0/8", "30096");
+    assertThat(
+            chart
+                .resource("NetworkPolicy", "ritsem")
+                .at("/spec/ingress/4/from/0/ipBlock/cidr")
+                .asText())
+        .isEqualTo("10.0.0.0/8");
+    assertThatThrownBy(() -> HelmChart.render(external, "--set=tlsSecret=,insecure=true"))
+        .hasMessageContaining("external.sourceRanges");
+  }
+
+  @Test
+  void prometheusGetsTheJobsThatTheAlertsExpect() {
+    HelmChart chart =
+        HelmChart.render(
+            "--set=monitoring.enabled=true,monitoring.secret=login",
+            "--set-file=monitoring.alerts="
+                + Checkout.root().resolve("conf/monitoring/alerts.yml"));
+
+    assertThat(chart.resource("PodMonitor", "ritsem").at("/spec/podMetricsEndpoints"))
+        .map(endpoint -> endpoint.at("/relabelings/0/replacement").asText())
+        .containsExactly("ritsem", "ritsem-cluster");
+    assertThat(
+            chart.resource("PrometheusRule", "ritsem").at("/spec/groups/0/rules/0/expr").asText())
+        .contains("job=\"ritsem\"");
+  }
+
+  @Test
   void runningWithoutAuthenticationRequiresConsent() {
     assertThatThrownBy(() -> HelmChart.render("--set=tlsSecret="))
         .hasMessageContaining("tlsSecret is required");

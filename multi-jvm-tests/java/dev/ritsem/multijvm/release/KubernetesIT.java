@@ -209,7 +209,9 @@ class KubernetesIT {
         "the node is missed",
         () -> Programs.attempt(command("can-restart", "3")).out().startsWith("no"));
     helm("upgrade", "--set=image.tag=" + NEXT);
-    await("the update waits", () -> kubernetes.kubectl("logs", "ritsem-2").contains("\nno: "));
+    await(
+        "the update waits",
+        () -> kubernetes.kubectl("logs", "ritsem-2").contains("without this node? no: "));
     assertThat(kubernetes.get("pod/ritsem-2", ".spec.containers[0].image")).doesNotEndWith(NEXT);
     Programs.attempt("kill", "-CONT", first);
 

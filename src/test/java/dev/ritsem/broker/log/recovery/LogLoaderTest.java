@@ -53,8 +53,13 @@ class LogLoaderTest extends LogFixture {
 
     log = open(new OpenState(true, recoveryPoint, 0, END));
 
-    assertThat(log.cleaning().candidate(0).upToOffset()).as("flushed segments").isEqualTo(6);
+    assertThat(log.flushDue())
+        .as("only the recovery point proves a flush")
+        .isEqualTo(recoveryPoint < END);
     assertIntact();
+    disk.beforeChange(() -> {});
+    log.flush();
+    assertThat(log.cleaning().candidate(0).upToOffset()).as("flushed segments").isEqualTo(6);
   }
 
   @ParameterizedTest

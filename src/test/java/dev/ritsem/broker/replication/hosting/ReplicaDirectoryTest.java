@@ -168,7 +168,7 @@ class ReplicaDirectoryTest {
     before(OLD);
     ReplicaDirectory home = home();
     home.moveToTrash(new TopicIdPartition(OLD, NAME), null, true);
-    disk.beforeOpen(() -> disk.refuseOpen(!disk.filesBelow(METADATA.getParent()).isEmpty()));
+    disk.beforeOpen(() -> disk.refuseOpen(!disk.filesBelow(Path.of("/data/topic-0")).isEmpty()));
     assertThatThrownBy(() -> open(home, NEW)).hasMessageContaining("Too many open files");
     disk.beforeOpen(() -> {});
     disk.refuseOpen(false);

@@ -189,7 +189,7 @@ final class PartitionCopyCore {
     RecordBatch batch = RecordBatch.at(bytes, at);
     // A log can start within its first batch.
     boolean isSound =
-        !isOld
+        batch.magic() == RecordBatch.MAGIC_V2
             && batch.hasValidCrc()
             && batch.nextOffset() > position
             && (batch.baseOffset() >= position || lastEpoch == NO_EPOCH);

@@ -103,4 +103,14 @@ class PartitionCopyCoreTest {
         .isInstanceOf(CorruptRecordException.class);
     assertThat(core.range().endOffset()).isEqualTo(10);
   }
+
+  /** The checksum does not cover it, but no restore would accept the batch. */
+  @Test
+  void refusesABatchWithAnUnknownMagicByte() {
+    aim(0, 12, 1);
+    ByteBuffer flipped = batches(10).put(RecordBatch.MAGIC_AT, (byte) 6);
+
+    assertThatThrownBy(() -> core.fetched(flipped, 12, EPOCH, 1))
+        .isInstanceOf(CorruptRecordException.class);
+  }
 }

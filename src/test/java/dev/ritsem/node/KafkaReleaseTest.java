@@ -394,7 +394,9 @@ class KafkaReleaseTest {
 
   @Test
   void aNodeThatHasJoinedAndIsNoVoterBecomesABroker() throws IOException {
-    Files.writeString(data.resolve("quorum-voters"), "1@localhost:9093");
+    Files.writeString(
+        data.resolve("quorum-voters"),
+        "1@localhost:9093\ncontroller.quorum.bootstrap.servers=localhost:9093");
 
     assertThat(
             missing(
@@ -434,7 +436,9 @@ class KafkaReleaseTest {
     settings.put("listeners", "CONTROLLER://127.0.0.1:19093");
     settings.put("controller.listener.names", "CONTROLLER");
     settings.put("controller.quorum.bootstrap.servers", "127.0.0.1:19093,127.0.0.1:29093");
-    Files.writeString(directory.resolve("a/quorum-voters"), "1@127.0.0.1:19093,2@127.0.0.1:29093");
+    Files.writeString(
+        directory.resolve("a/quorum-voters"),
+        "1@127.0.0.1:19093,2@127.0.0.1:29093\ncontroller.quorum.bootstrap.servers=127.0.0.1:19093,127.0.0.1:29093");
     return new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings)).run(metadata, false);
   }
 

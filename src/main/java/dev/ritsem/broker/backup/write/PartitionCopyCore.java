@@ -153,7 +153,7 @@ final class PartitionCopyCore {
     long from = position;
     long oldestMs = Long.MAX_VALUE;
     int at = bytes.position();
-    while (position < target && isUsable(bytes, at)) {
+    while (position < target && isUsable(bytes, at, leaderEpoch)) {
       RecordBatch batch = RecordBatch.at(bytes, at);
       if (batch.baseOffset() > position || batch.recordsCount() <= batch.lastOffsetDelta()) {
         if (mayHaveMissedDeletions(current, nowMs)) {
@@ -179,7 +179,8 @@ final class PartitionCopyCore {
         : new Taken(copy, from, position, bytes.duplicate().limit(at), oldestMs);
   }
 
-  private boolean isUsable(ByteBuffer bytes, int at) {
+  /** The checksum covers neither the magic byte nor the epoch, and a restore needs both. */
+  private boolean isUsable(ByteBuffer bytes, int at, int leaderEpoch) {
     boolean isOld =
         bytes.limit() - at > RecordBatch.MAGIC_AT
             && bytes.get(at + RecordBatch.MAGIC_AT) < RecordBatch.MAGIC_V2;
@@ -190,6 +191,7 @@ final class PartitionCopyCore {
     // A log can start within its first batch.
     boolean isSound =
         batch.magic() == RecordBatch.MAGIC_V2
+            && batch.partitionLeaderEpoch() <= leaderEpoch
             && batch.hasValidCrc()
             && batch.nextOffset() > position
             && (batch.baseOffset() >= position || lastEpoch == NO_EPOCH);

@@ -113,4 +113,14 @@ class PartitionCopyCoreTest {
     assertThatThrownBy(() -> core.fetched(flipped, 12, EPOCH, 1))
         .isInstanceOf(CorruptRecordException.class);
   }
+
+  @Test
+  void refusesABatchFromAnEpochThatItsLeaderHasNotReached() {
+    aim(0, 12, 1);
+    ByteBuffer flipped = batches(10, 11);
+    RecordBatch.at(flipped, 0).assign(10, EPOCH | 1 << 20);
+
+    assertThatThrownBy(() -> core.fetched(flipped, 12, EPOCH, 1))
+        .isInstanceOf(CorruptRecordException.class);
+  }
 }

@@ -97,7 +97,7 @@ class PackageIT {
     Path home = unpack(false);
 
     assertThat(home.resolve("runtime")).doesNotExist();
-    assertThat(tool(home, "", "--version").out()).startsWith("ritsem 0.");
+    assertThat(tool(home, "", "--version").out()).startsWith("ritsem " + Checkout.version());
     assertThat(home.resolve("conf/systemd/ritsem.service"))
         .content()
         .contains("ExecStart=/opt/ritsem/bin/ritsem start");

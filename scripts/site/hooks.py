@@ -13,7 +13,7 @@ ARTIFACTS = ["ritsem-client", "ritsem"]
 # Files that the site shares with the console, or that scripts/docs downloads.
 ASSETS = [ROOT / "src/main/resources/dev/ritsem/service/console/icon.svg", ROOT / "target/docs-tools/package/dist/mermaid.min.js"]
 # Someone who searches usually wants to do something, not to know how it is implemented.
-SEARCH_BOOSTS = {"guides": 3, "getting-started.md": 3, "concepts": 3, "internals": 0.1}
+SEARCH_BOOSTS = {"guides": 3, "getting-started.md": 3, "concepts": 3, "internals": 0.01}
 IMAGES = {".gif", ".jpg", ".png", ".svg"}
 
 # Code is matched first, so that text in it is never taken for a link.

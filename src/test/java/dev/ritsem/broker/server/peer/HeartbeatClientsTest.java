@@ -165,6 +165,8 @@ class HeartbeatClientsTest {
       images.publish(images.current().apply(registration(VOTER, 4, voter.getLocalPort())));
       long first = beat();
       try (Socket slow = welcomed(voter)) {
+        // Until the broker has read the welcome, a newer heartbeat would replace this one.
+        SessionHeartbeat late = HeartbeatFrame.readHeartbeat(frame(slow));
         CompletableFuture<Socket> next = Background.supply(() -> accepted(voter));
         await(
             "a second connection",
@@ -173,7 +175,7 @@ class HeartbeatClientsTest {
               return next.isDone();
             });
         try (Socket unwelcome = next.get()) {
-          respond(slow);
+          respond(slow, late);
           await("the late response", () -> responses.contains(first));
           assertThat(unwelcome.getInputStream().readAllBytes().length)
               .as("was closed after its greeting at the latest")
@@ -183,12 +185,10 @@ class HeartbeatClientsTest {
     }
   }
 
-  private void respond(Socket to) throws IOException {
+  private void respond(Socket to, SessionHeartbeat heartbeat) throws IOException {
     ByteBuffer response = ByteBuffer.allocate(HeartbeatFrame.BYTES_MAX);
     new HeartbeatReceiver(VOTER, images)
-        .receive(
-            HeartbeatFrame.readHeartbeat(frame(to)),
-            one -> HeartbeatFrame.writeResponse(response, one));
+        .receive(heartbeat, one -> HeartbeatFrame.writeResponse(response, one));
     to.getOutputStream().write(response.array(), 0, response.position());
   }
 

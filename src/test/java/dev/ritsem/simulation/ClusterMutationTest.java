@@ -34,6 +34,7 @@ import dev.ritsem.testing.Seeds;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -62,6 +63,7 @@ class ClusterMutationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aCoordinatorWhoseRecordsAreNotReplicated() {
     assertCaught(2, CoordinatorsUnreplicated::new, CommittedOffsetsStay::new);
     assertCaught(5, CoordinatorsUnreplicated::new, TransactionsEndAsAcknowledged::new);

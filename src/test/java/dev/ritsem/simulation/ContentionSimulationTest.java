@@ -198,6 +198,7 @@ class ContentionSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldAndEachKindOfWorkWaitsForItsTurn() {
     Coverage.runUntilAllAreReached(getClass(), Wait.class, this::run);
   }

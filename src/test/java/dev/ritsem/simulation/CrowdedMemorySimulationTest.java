@@ -244,6 +244,7 @@ class CrowdedMemorySimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldAndEachMechanismIsReached() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, this::run);
   }

@@ -15,6 +15,7 @@ class LinkSimulationTest {
   private static final int SEEDS = 100;
 
   @Test
+  @Tag("pre-merge")
   void mirrorsMatchTheirSources() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, LinkSimulationTest::run);
   }

@@ -227,6 +227,7 @@ class PartialCutSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void partitionsWorkAgainInTimeInEachWay() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, this::run);
   }

@@ -157,6 +157,7 @@ class PeakMemorySimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldAndEachMechanismIsReached() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, this::run);
   }

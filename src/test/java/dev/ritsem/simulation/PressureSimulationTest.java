@@ -303,6 +303,7 @@ class PressureSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldAndEachMechanismIsReached() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, this::run);
   }

@@ -393,6 +393,7 @@ class ShortageSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldAndEachMechanismIsReached() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, seed -> run(seed).reached());
   }

@@ -7,6 +7,7 @@ import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -66,6 +67,7 @@ public abstract class SimulationContract<S> {
   }
 
   @Test
+  @Tag("pre-merge")
   void earlierFailuresDoNotReturn() {
     for (long seed : regressions.all()) {
       run(seed);

@@ -35,6 +35,7 @@ class SitesSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void theLossOfARackLosesNothing() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, SitesSimulationTest::run);
   }

@@ -14,6 +14,7 @@ class UndeleteSimulationTest {
   private static final int SEEDS = 100;
 
   @Test
+  @Tag("pre-merge")
   void anUndeleteLosesNothing() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, UndeleteSimulationTest::run);
   }

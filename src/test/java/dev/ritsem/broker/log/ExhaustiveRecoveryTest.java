@@ -68,6 +68,7 @@ class ExhaustiveRecoveryTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("pre-merge")
   void everySingleBit(Stop stop) {
     for (StoppedLog stopped : StoppedLog.all(stop)) {
       for (int bit = 0; bit < stopped.bytes.length * Byte.SIZE; bit++) {

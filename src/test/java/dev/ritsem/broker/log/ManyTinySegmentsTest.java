@@ -8,6 +8,7 @@ import dev.ritsem.broker.log.segment.Segment;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A roll runs on an event loop, so it must not write a line for each segment every time. */
@@ -43,6 +44,7 @@ class ManyTinySegmentsTest extends LogFixture {
   }
 
   @Test
+  @Tag("pre-merge")
   void aKillLosesNoRecords() throws IOException {
     addSegmentWithoutChecksums();
     log.flush();

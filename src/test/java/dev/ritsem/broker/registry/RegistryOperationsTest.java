@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -471,6 +472,7 @@ class RegistryOperationsTest {
 
   /** One record must hold the last IDs of all contexts, and they are never forgotten. */
   @Test
+  @Tag("pre-merge")
   void contextsAreChargedAndLimitedAlsoWhenTheyAreEmpty() {
     String padding = "€".repeat(248);
     int count = 0;

@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,6 +30,7 @@ class LinkedSchemasTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void schemasKeepTheirIdsAndCanBeChangedAfterTheSwitch() throws Exception {
     register(source, "a", "int");
     assertThat(create(".*").err()).isEmpty();

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LargeShareGroupTest {
@@ -95,6 +96,7 @@ class LargeShareGroupTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aGroupWithManySubscribedTopicsPausesBeyondItsInterval() {
     List<String> names = IntStream.range(0, 1_000).mapToObj(i -> "t" + i).toList();
     for (int i = 0; i < names.size(); i++) {

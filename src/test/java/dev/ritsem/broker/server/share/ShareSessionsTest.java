@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -139,6 +140,7 @@ class ShareSessionsTest {
   /** Without an order of the keys, this took minutes. */
   @Test
   @Timeout(20)
+  @Tag("pre-merge")
   void partitionsWithEqualHashesAreForgottenQuickly() {
     ShareSession session = sessions.open("g", "member", connection);
     List<SharePartitionKey> keys =

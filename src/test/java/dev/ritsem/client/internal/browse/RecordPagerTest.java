@@ -44,6 +44,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +139,7 @@ class RecordPagerTest {
 
   /** A fetch of compressed records can hold a gigabyte. */
   @Test
+  @Tag("pre-merge")
   void aStepSearchesOnlySomeMegabytes() {
     for (int i = 0; i < 20; i++) {
       append(0, i, i, (i % 9 == 0 ? "hit" : "miss") + "x".repeat(1_000_000));

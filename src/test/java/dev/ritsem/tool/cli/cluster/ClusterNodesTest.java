@@ -7,6 +7,7 @@ import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.tool.cli.ToolRun;
 import dev.ritsem.tool.cli.connection.ConnectionOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,6 +21,7 @@ class ClusterNodesTest {
         "ritsem.tier.s3.region=north",
         "ritsem.tier.s3.secret.access.key=secret"
       })
+  @Tag("pre-merge")
   void aNewNodeLearnsWhatTheOthersWereStartedWith(RitsemCluster cluster) {
     String servers = cluster.bootstrapServers();
     String change =

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,6 +47,7 @@ class ExpensiveTaskAssignmentsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void positionsOfMembersWithEqualHashesAreDescribedQuickly() {
     TaskPositions positions = new TaskPositions();
     for (int i = 0; i < 60_000; i++) {

@@ -40,6 +40,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicCo
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -182,6 +183,7 @@ class CreateTopicsHandlerTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void configsWithEqualHashesAreToldApartQuickly() {
     String name = TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS.name();
     List<TopicResult> results =

@@ -235,14 +235,15 @@ class TransactionHandlersTest {
     return request;
   }
 
-  /** The error of the first partition of each. */
+  /** The error of the first partition of each. Kafka's classes take minutes to decode so many. */
   private List<ErrorCode> errorsOfTransactions(AddPartitionsToTxnRequestData request) {
-    return call(adding(), 5, request, AddPartitionsToTxnResponseData.class)
-        .resultsByTransaction()
-        .stream()
-        .map(one -> one.topicResults().iterator().next().resultsByPartition().iterator().next())
-        .map(first -> ErrorCode.of(first.partitionErrorCode()))
-        .toList();
+    return ((AddPartitionsToTxnResponseData)
+            HandlerCalls.respond(
+                adding(), 5, request, new HandlerCalls.SomeConnection("PLAINTEXT", null)))
+        .resultsByTransaction().stream()
+            .map(one -> one.topicResults().iterator().next().resultsByPartition().iterator().next())
+            .map(first -> ErrorCode.of(first.partitionErrorCode()))
+            .toList();
   }
 
   @Test

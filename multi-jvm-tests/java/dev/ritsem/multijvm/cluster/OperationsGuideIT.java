@@ -14,13 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The commands of the guides in docs/guides/operate, run against the local cluster that they use.
- */
+/** The commands of the guides in docs/guides/operate, run against a local cluster. */
 @Tag("nightly")
 @Timeout(600)
 class OperationsGuideIT {
   private static final int PORTS = 13;
+
+  /** The guides follow each of these with its counterpart in the local cluster. */
+  private static final Pattern ON_A_SERVER = Pattern.compile("^systemctl | /var/lib/ritsem");
 
   @TempDir private Path directory;
   private final int port = PortRow.first(PORTS);
@@ -77,11 +78,14 @@ class OperationsGuideIT {
   }
 
   private void createCluster(String options) throws IOException {
+    String page = GuideShell.page("operate/create-a-cluster");
+    int local = page.indexOf("## Run a local cluster");
     runAll(
-        GuideShell.page("operate/create-a-cluster")
+        page.substring(local)
             .replace(
                 "--nodes 3",
                 "--nodes 3 --port %d --cluster-port %d %s".formatted(port, port + 10, options)));
+    runAll(page.substring(page.indexOf("## 4. "), local));
   }
 
   private void follow(String... guides) throws IOException {
@@ -91,7 +95,9 @@ class OperationsGuideIT {
   }
 
   private void runAll(String text) {
-    GuideShell.commands(text).forEach(this::run);
+    GuideShell.commands(text).stream()
+        .filter(ON_A_SERVER.asPredicate().negate())
+        .forEach(this::run);
   }
 
   private String run(String command) {

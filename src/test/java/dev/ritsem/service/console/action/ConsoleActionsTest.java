@@ -246,6 +246,29 @@ class ConsoleActionsTest {
   }
 
   @Test
+  void theColumnsOfListsOmitWhatTheUserMayNotSee() throws Exception {
+    call("ada", "POST", "/api/topics", "{\"name\":\"ada.listed\"}", 200);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
+      admin
+          .alterConsumerGroupOffsets(
+              "payroll", Map.of(new TopicPartition("salaries", 0), new OffsetAndMetadata(0)))
+          .all()
+          .get(LIMIT_S, TimeUnit.SECONDS);
+    }
+    String topics = "/api/topic-retention?name=ada.listed&name=salaries&name=ada.absent";
+    String groups = "/api/group-sizes?name=payroll&name=absent";
+
+    assertThat(call("root", "GET", topics, "", 200).findValuesAsText("name"))
+        .containsExactly("ada.listed", "salaries");
+    assertThat(call("ada", "GET", topics, "", 200).findValuesAsText("name"))
+        .containsExactly("ada.listed");
+    assertThat(call("root", "GET", groups, "", 200).findValuesAsText("name"))
+        .containsExactly("payroll");
+    assertThat(call("ada", "GET", groups, "", 200)).isEmpty();
+    call("ada", "GET", groups + "&name=more".repeat(ListColumns.NAMES_MAX), "", 400);
+  }
+
+  @Test
   void offsetsOfPartitionsWithEqualHashesAreRefused() throws Exception {
     List<String> topics = List.of("");
     for (int i = 0; i < 9; i++) {

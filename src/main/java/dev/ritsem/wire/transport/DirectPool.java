@@ -6,6 +6,9 @@ import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
+import java.lang.ref.WeakReference;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The pool of direct memory for sockets, and what a buffer takes of it.
@@ -43,6 +46,12 @@ public final class DirectPool extends PooledByteBufAllocator {
     private long bytesSince = UNCHECKED_BYTES;
   }
 
+  /**
+   * The pools of event loops that have ended. Netty frees a pool only in a finalizer, so a JVM that
+   * starts and stops many nodes could run out of direct memory before its next full collection.
+   */
+  private static final Queue<WeakReference<DirectPool>> UNUSED = new ConcurrentLinkedQueue<>();
+
   private final long limitBytes;
 
   private final FastThreadLocal<PoolCheck> checks =
@@ -58,7 +67,24 @@ public final class DirectPool extends PooledByteBufAllocator {
     this.limitBytes = limitBytes;
   }
 
-  static PooledByteBufAllocator create(int loops) {
+  /** A new or an unused pool. */
+  static DirectPool take(int loops) {
+    UNUSED.removeIf(one -> one.refersTo(null));
+    for (WeakReference<DirectPool> one : UNUSED) {
+      DirectPool pool = one.get();
+      if (pool != null && pool.metric().numDirectArenas() == loops && UNUSED.remove(one)) {
+        return pool;
+      }
+    }
+    return create(loops);
+  }
+
+  /** Its event loops have ended. Buffers that are still in use stay valid. */
+  void giveBack() {
+    UNUSED.add(new WeakReference<>(this));
+  }
+
+  static DirectPool create(int loops) {
     long least = (long) loops * CHUNKS_PER_LOOP_MIN * CHUNK_BYTES;
     return new DirectPool(loops, Math.max(least, OperationLimit.POOLED_BUFFERS.bytes()));
   }

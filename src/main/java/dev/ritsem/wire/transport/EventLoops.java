@@ -45,7 +45,7 @@ public final class EventLoops {
           .build();
 
   private final MultiThreadIoEventLoopGroup group;
-  private final ByteBufAllocator allocator;
+  private final DirectPool allocator;
   private final List<EventLoop> loops = new ArrayList<>();
 
   /** One loop beside the others; made with its first use. */
@@ -62,7 +62,8 @@ public final class EventLoops {
 
   private EventLoops(int count, String name, boolean daemon) {
     this.group = group(count, name, daemon);
-    this.allocator = DirectPool.create(count);
+    this.allocator = DirectPool.take(count);
+    group.terminationFuture().addListener(_ -> allocator.giveBack());
     for (EventExecutor loop : group) {
       loops.add((EventLoop) loop);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -65,5 +66,27 @@ class DirectPoolTest {
     buffers.forEach(ByteBuf::release);
 
     assertThat(DirectPool.bytesTaken(capacity)).isEqualTo(chunk / (buffers.size() - 1));
+  }
+
+  /** Only a full garbage collection would free the pools of many stopped nodes. */
+  @Test
+  void theNextNodeGetsThePoolOfOneThatHasStopped() {
+    // No other test has so many loops.
+    int count = 11;
+    EventLoops first = EventLoops.of(count);
+    EventLoops beside = EventLoops.of(count);
+    close(first);
+    close(first);
+    EventLoops next = EventLoops.of(count);
+    EventLoops another = EventLoops.of(count);
+    List.of(beside, next, another).forEach(DirectPoolTest::close);
+
+    assertThat(next.allocator()).isSameAs(first.allocator());
+    assertThat(List.of(beside.allocator(), next.allocator(), another.allocator()))
+        .doesNotHaveDuplicates();
+  }
+
+  private static void close(EventLoops loops) {
+    loops.close(Duration.ZERO).toCompletableFuture().join();
   }
 }

@@ -164,6 +164,8 @@ public record AppendRequest(
    *     producer retries and keeps its transaction
    */
   TransactionTerms transactionTerms(boolean verifies) {
+    // In this order, because another thread may forget the guard in between.
+    TransactionTerms verified = guard == null ? null : guard.terms();
     if (guard != null && guard.isForgotten()) {
       throw new WireException(
           ErrorCode.NOT_ENOUGH_REPLICAS, "Leadership changed after the transaction was verified");
@@ -171,7 +173,6 @@ public record AppendRequest(
     if (markerVersion > 0) {
       return TransactionTerms.ending(markerVersion);
     }
-    TransactionTerms verified = guard == null ? null : guard.terms();
     if (verified != null) {
       return verified;
     }

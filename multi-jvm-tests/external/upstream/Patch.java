@@ -185,15 +185,25 @@ public final class Patch {
         .replaceClassName(
             "org.apache.kafka.common.utils.LogContext",
             "org.apache.kafka.common.utils.internals.LogContext");
+    // This storage reports a deletion before it is done, and fails to list a segment during one.
+    for (String name : List.of("deleteLogSegmentData", "traverse")) {
+      each(
+          "org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
+          name,
+          method -> {
+            method.insertBefore(STAND_IN + "REMOTE_FILES.lock();");
+            method.insertAfter(STAND_IN + "REMOTE_FILES.unlock();", /* asFinally= */ true);
+          });
+    }
     // To save time: fewer new keys, one kind of cluster, and no keys for clusters without TLS.
     each(
         "org.apache.kafka.test.TestSslUtils",
         "generateKeyPair",
         method -> {
-          method.insertAfter(STAND_IN + "generatedKeys($1, $_);");
           method.insertBefore(
               "{ java.security.KeyPair keys = %sreusableKeys($1); if (keys != null) return keys; }"
                   .formatted(STAND_IN));
+          method.insertAfter(STAND_IN + "usedKeys($1, $_);");
         });
     each(
         KIT + "api.ClusterConfig",

@@ -9,11 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.management.JMException;
@@ -42,7 +47,14 @@ public final class StandIn {
 
   private static final Map<String, TestCluster> CLUSTERS = new ConcurrentHashMap<>();
   private static final Map<Integer, Object> STORAGES = new ConcurrentHashMap<>();
-  private static final Map<String, KeyPair> KEYS = new ConcurrentHashMap<>();
+
+  /** Held while a test's remote storage deletes a segment, or lists its segments. */
+  public static final Lock REMOTE_FILES = new ReentrantLock();
+
+  /** More than a test has in use, unless it does not care whether they differ. */
+  private static final int DISTINCT_KEYS = 32;
+
+  private static final Map<String, Deque<KeyPair>> KEYS = new HashMap<>();
 
   /** The first internal part of a broker that the running test has asked for; null if none. */
   private static volatile String internal;
@@ -91,15 +103,17 @@ public final class StandIn {
   }
 
   /**
-   * The key pair to use instead of a new one, or null. Two tests create 50 producers each, and
-   * generating RSA keys for all of them takes minutes on a busy machine.
+   * The key pair to use instead of a new one, or null. Generating RSA keys would take most of the
+   * time of the tests with TLS.
    */
-  public static KeyPair reusableKeys(String algorithm) {
-    return Runner.currentClass().endsWith(".SslProducerSendTest") ? KEYS.get(algorithm) : null;
+  public static synchronized KeyPair reusableKeys(String algorithm) {
+    Deque<KeyPair> known = KEYS.computeIfAbsent(algorithm, _ -> new ArrayDeque<>());
+    return known.size() < DISTINCT_KEYS ? null : known.removeFirst();
   }
 
-  public static void generatedKeys(String algorithm, KeyPair keys) {
-    KEYS.put(algorithm, keys);
+  /** After each use of a key pair, new or not. */
+  public static synchronized void usedKeys(String algorithm, KeyPair keys) {
+    KEYS.get(algorithm).addLast(keys);
   }
 
   public static void expectBrokers(Object controller, int count) {

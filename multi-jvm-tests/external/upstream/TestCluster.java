@@ -159,6 +159,11 @@ final class TestCluster {
       settings.put("ritsem.cluster.min.voters", "1");
     }
     CompletableFuture<?> started = CompletableFuture.allOf(node.launch(settings), quorum);
+    // Without its controller the broker would only time out, and hide the reason.
+    quorum.exceptionally(failure -> {
+      started.completeExceptionally(failure);
+      return null;
+    });
     if (allBrokersVote() && brokers().anyMatch(voter -> voter.config == null)) {
       // The Scala harness creates the next voter only after this call. The last one waits for all.
       votersStarted = started;

@@ -7,6 +7,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -70,7 +71,7 @@ public final class DirectPool extends PooledByteBufAllocator {
   /** A new or an unused pool. */
   static DirectPool take(int loops) {
     UNUSED.removeIf(one -> one.refersTo(null));
-    for (WeakReference<DirectPool> one : UNUSED) {
+    for (WeakReference<DirectPool> one : List.copyOf(UNUSED)) {
       DirectPool pool = one.get();
       if (pool != null && pool.metric().numDirectArenas() == loops && UNUSED.remove(one)) {
         return pool;

@@ -37,11 +37,14 @@ final class Gauge {
         new Gauge(name + ", file descriptors", 20, () -> entries(Path.of("/proc/" + pid + "/fd"))));
   }
 
-  static Gauge ofDirectory(String name, Path directory) {
+  /**
+   * @param swingKb what is deleted from it at once
+   */
+  static Gauge ofDirectory(String name, Path directory, long swingKb) {
     // Files vanish while they are counted, which du reports with its exit code.
     return new Gauge(
         name + ", KB on disk",
-        8_000,
+        swingKb,
         () ->
             Long.valueOf(
                 ExternalProgram.command("", "du", "-sk", directory.toString())

@@ -38,6 +38,12 @@ class SoakIT {
       Duration.ofSeconds(Integer.getInteger("ritsem.soak.seconds", 3_600));
   private static final int SAMPLES = 30;
 
+  /** Retention and compaction remove some segments at a time. */
+  private static final long SEGMENTS_KB = 8_000;
+
+  /** The backup has two or three generations of this size, and begins a new one each minute. */
+  private static final long GENERATION_KB = 45_000;
+
   /** Weeks of a cluster's life have to fit into the hour. */
   private static final NodeOptions HURRIED =
       NodeOptions.defaults()
@@ -73,7 +79,9 @@ class SoakIT {
       gauges.addAll(gaugesOf("standby", standby));
       gauges.addAll(Gauge.ofProcess("backup", backup.program().pid()));
       gauges.addAll(
-          List.of(Gauge.ofDirectory("tier", tier), Gauge.ofDirectory("backups", backups)));
+          List.of(
+              Gauge.ofDirectory("tier", tier, SEGMENTS_KB),
+              Gauge.ofDirectory("backups", backups, GENERATION_KB)));
 
       Stopwatch watch = Stopwatch.start();
       for (int sample = 1; sample <= SAMPLES; sample++) {
@@ -97,7 +105,7 @@ class SoakIT {
   private static List<Gauge> gaugesOf(String name, RealNode node) {
     return Stream.concat(
             Gauge.ofProcess(name, node.pid()).stream(),
-            Stream.of(Gauge.ofDirectory(name, node.dataDirectory())))
+            Stream.of(Gauge.ofDirectory(name, node.dataDirectory(), SEGMENTS_KB)))
         .toList();
   }
 

@@ -92,6 +92,15 @@ class PackageIT {
     }
   }
 
+  /** Debezium, for one, uses the module {@code java.compiler}. */
+  @Test
+  void theBundledJavaHasAllStandardModulesForPlugins() throws Exception {
+    String java = unpack(true).resolve("runtime/bin/java").toString();
+
+    assertThat(ExternalProgram.command("", java, "--list-modules").mustSucceed().out())
+        .contains("java.se@", "java.compiler@");
+  }
+
   @Test
   void thePackageWithoutJavaRunsWithThatOfTheMachine() throws Exception {
     Path home = unpack(false);

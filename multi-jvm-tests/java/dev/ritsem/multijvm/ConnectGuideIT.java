@@ -82,6 +82,7 @@ class ConnectGuideIT {
                       .equals(postgres.sql("shop", rows.formatted("rides"))),
               () -> run("ritsem connect list || tail -n 50 connect/worker.log").out());
       assertThat(postgres.sql("shop", "select count(*) from rides")).isEqualTo("1000");
+      assertThat(directory.resolve("connect/worker.log")).content().containsPattern("^\\d{4}-");
     }
   }
 

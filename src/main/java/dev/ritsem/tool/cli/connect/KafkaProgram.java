@@ -32,7 +32,7 @@ final class KafkaProgram {
       appender.file.fileName = ${sys:ritsem.log}
       appender.file.filePattern = ${sys:ritsem.log}.%i
       appender.file.layout.type = PatternLayout
-      appender.file.layout.pattern = %s %-5p %c{1} - %m%n
+      appender.file.layout.pattern = %d %-5p %c{1} - %m%n
       appender.file.policies.type = SizeBasedTriggeringPolicy
       appender.file.policies.size = 20MB
       appender.file.strategy.type = DefaultRolloverStrategy

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -143,6 +144,11 @@ public record ClusterState(
     boolean lacksReplicas() {
       return isr.size() < replicas.size();
     }
+  }
+
+  /** Empty if the node is no voter, or the voters are unknown. */
+  public Optional<Voter> voter(int node) {
+    return voters.stream().filter(voter -> voter.id() == node).findFirst();
   }
 
   /**

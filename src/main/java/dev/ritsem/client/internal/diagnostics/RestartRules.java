@@ -15,6 +15,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Decides whether a node can restart without interrupting clients. */
 public final class RestartRules {
+  private static final String NO_MAJORITY =
+      "the remaining voters are not a majority: there would be no controller";
+
   private RestartRules() {}
 
   private static RestartCheck refused(String reason) {
@@ -35,7 +38,9 @@ public final class RestartRules {
       Map<TopicPartition, SuspectLogs> suspects,
       int node) {
     if (!state.brokers().containsKey(node)) {
-      return refused("there is no node " + node);
+      return state.voter(node).isPresent()
+          ? checkVoterOnly(state, node)
+          : refused("there is no node " + node);
     }
     if (!state.isUp(node)) {
       return new RestartCheck(true, false, "it is already down");
@@ -88,7 +93,7 @@ public final class RestartRules {
           "%s would fall below ritsem.min.insync.racks".formatted(HealthRules.list(lastInRack)));
     }
     if (!state.voters().isEmpty() && !majorityRemains(state, node)) {
-      reasons.add("the remaining voters are not a majority: there would be no controller");
+      reasons.add(NO_MAJORITY);
     }
     if (!reasons.isEmpty()) {
       return refused(String.join("; ", reasons));
@@ -107,6 +112,17 @@ public final class RestartRules {
     List<String> outages = outages(state, node);
     return outages.isEmpty()
         ? new RestartCheck(true, false, "all its partitions have other replicas in sync")
+        : new RestartCheck(false, true, String.join("; ", outages));
+  }
+
+  /** A node with only the controller role has no partitions. */
+  private static RestartCheck checkVoterOnly(ClusterState state, int node) {
+    if (!majorityRemains(state, node)) {
+      return refused(NO_MAJORITY);
+    }
+    List<String> outages = outages(state, node);
+    return outages.isEmpty()
+        ? new RestartCheck(true, false, "the remaining voters are a majority")
         : new RestartCheck(false, true, String.join("; ", outages));
   }
 
@@ -139,8 +155,7 @@ public final class RestartRules {
           "writes with acks=all to %s would fail: ritsem.min.insync.racks needs the only replica in this rack"
               .formatted(HealthRules.list(aloneInRack)));
     }
-    if (state.voters().size() < 3
-        && state.voters().stream().anyMatch(voter -> voter.id() == node)) {
+    if (state.voters().size() < 3 && state.voter(node).isPresent()) {
       outages.add(
           "there would be no controller: the cluster has only "
               + HealthRules.count(state.voters().size(), "voter"));
@@ -177,7 +192,7 @@ public final class RestartRules {
 
   private static boolean majorityRemains(ClusterState state, int node) {
     List<Voter> voters = state.voters();
-    if (voters.size() < 3 || voters.stream().noneMatch(voter -> voter.id() == node)) {
+    if (voters.size() < 3 || state.voter(node).isEmpty()) {
       return true;
     }
     long others =

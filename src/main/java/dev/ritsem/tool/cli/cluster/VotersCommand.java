@@ -74,7 +74,7 @@ public final class VotersCommand extends DiagnosticCommand {
               one.id(),
               (one.voter() ? "voter" : "observer")
                   + (one.id() == state.controller() ? " (controller)" : ""),
-              isDown(state, one) ? "down" : "up",
+              stateOf(state, one),
               one.behind(),
               one.address(),
               one.directoryId()));
@@ -84,8 +84,15 @@ public final class VotersCommand extends DiagnosticCommand {
   }
 
   /** The last thing that a dead voter has said may be that it lacks nothing. */
-  private static boolean isDown(ClusterState state, Member member) {
+  private static String stateOf(ClusterState state, Member member) {
     Broker broker = state.brokers().get(member.id());
-    return broker == null || !broker.up();
+    if (broker != null) {
+      return broker.up() ? "up" : "down";
+    }
+    // A node with only the controller role is known to the quorum alone.
+    return state
+        .voter(member.id())
+        .map(voter -> voter.current() ? "up" : "down or behind")
+        .orElse("unknown");
   }
 }

@@ -194,6 +194,22 @@ class HealthRulesTest {
         .containsExactly("nodes-down");
   }
 
+  @Test
+  void aVoterThatIsNoBrokerMayRestartWhileTheOthersAreAMajority() {
+    Voter tieBreaker = new Voter(5, true);
+    List<Voter> all = List.of(new Voter(1, true), new Voter(2, true), tieBreaker);
+
+    assertThat(RestartRules.check(cluster(ALL, all), EMPTY_DISKS, 5).allowed()).isTrue();
+    assertThat(RestartRules.check(cluster(List.of(1, 3), all), EMPTY_DISKS, 5))
+        .returns(false, RestartCheck::allowed)
+        .returns(false, RestartCheck::isOutageInevitable);
+    assertThat(RestartRules.check(cluster(ALL, List.of(tieBreaker)), EMPTY_DISKS, 5))
+        .returns(false, RestartCheck::allowed)
+        .returns(true, RestartCheck::isOutageInevitable);
+    assertThat(RestartRules.check(cluster(ALL, all), EMPTY_DISKS, 6).reason())
+        .isEqualTo("there is no node 6");
+  }
+
   private static ReplicaState voter(int id) {
     return new ReplicaState().setReplicaId(id).setLogEndOffset(5_000).setLastFetchTimestamp(60_000);
   }

@@ -121,6 +121,40 @@ class ShareRequestsTest {
     });
   }
 
+  @Test
+  void offsetsOfUnknownPartitionsOfAKnownTopicCreateTheGroup() throws IOException {
+    create("known");
+    AlterShareGroupOffsetsRequestTopicCollection topics =
+        new AlterShareGroupOffsetsRequestTopicCollection();
+    topics.add(
+        new AlterShareGroupOffsetsRequestTopic()
+            .setTopicName("t")
+            .setPartitions(
+                List.of(new AlterShareGroupOffsetsRequestPartition().setPartitionIndex(99))));
+    Patience.await(() ->
+        ((AlterShareGroupOffsetsResponseData)
+                    client.ask(
+                        ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                        0,
+                        new AlterShareGroupOffsetsRequestData()
+                            .setGroupId("empty")
+                            .setTopics(topics)))
+                .errorCode()
+            == 0);
+
+    DeleteShareGroupOffsetsResponseData deleted =
+        (DeleteShareGroupOffsetsResponseData)
+            client.ask(
+                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                0,
+                new DeleteShareGroupOffsetsRequestData()
+                    .setGroupId("empty")
+                    .setTopics(
+                        List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName("t"))));
+
+    assertThat(deleted.errorCode()).isZero();
+  }
+
   private static ShareFetchRequestData request(String group, int epoch, int maxRecords) {
     return new ShareFetchRequestData()
         .setGroupId(group)

@@ -65,6 +65,7 @@ public final class AlterShareGroupOffsetsHandler
     Map<TopicId, TopicPartitions> altered = new HashMap<>();
     Map<SharePartitionKey, Long> offsets = new HashMap<>();
     Map<SharePartitionKey, AlterShareGroupOffsetsResponsePartition> answers = new HashMap<>();
+    boolean hasKnownTopic = false;
     for (AlterShareGroupOffsetsRequestTopic topic : request.topics()) {
       AlterShareGroupOffsetsResponseTopic answer =
           new AlterShareGroupOffsetsResponseTopic().setTopicName(topic.topicName());
@@ -72,6 +73,7 @@ public final class AlterShareGroupOffsetsHandler
       boolean isAllowed = permissions.allow(topic.topicName());
       TopicImage image = isAllowed ? partitions.topic(topic.topicName()) : null;
       if (image != null) {
+        hasKnownTopic = true;
         answer.setTopicId(WireIds.uuid(image.id()));
       }
       for (AlterShareGroupOffsetsRequestPartition partition : topic.partitions()) {
@@ -102,7 +104,7 @@ public final class AlterShareGroupOffsetsHandler
         new AlterShareGroupOffsetsResponseData()
             .setResponses(
                 KeyedCollections.of(topics, AlterShareGroupOffsetsResponseTopicCollection::new));
-    if (altered.isEmpty()) {
+    if (!hasKnownTopic) {
       reply.send(response);
       return;
     }

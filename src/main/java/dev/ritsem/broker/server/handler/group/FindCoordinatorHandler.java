@@ -58,7 +58,8 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
   @Override
   public void handle(FindCoordinatorRequestData request, RequestContext context, Reply reply) {
     short version = context.version();
-    if (request.keyType() == CoordinatorType.SHARE.id()) {
+    if (request.keyType() == CoordinatorType.SHARE.id()
+        && version >= FIRST_VERSION_WITH_SHARE_PARTITIONS) {
       context.access().requireOnCluster(AclOperation.CLUSTER_ACTION);
     }
     ResourceType type = resourceType(request.keyType());

@@ -60,8 +60,10 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
   @Override
   public void handle(ShareFetchRequestData request, RequestContext context, Reply reply) {
     version.require();
+    if (request.groupId() != null) {
+      context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
+    }
     ShareVersion.requireId("GroupId", request.groupId());
-    context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     ShareVersion.requireMemberId(request.memberId());
     boolean opens = request.shareSessionEpoch() == ShareSessions.OPEN_EPOCH;
     check(request, opens);

@@ -59,7 +59,7 @@ class LinkToolsTest extends LinkedNodes {
       ToolRun switched = link("switch", "east", "--verify");
       assertThat(switched.out())
           .startsWith("Switched link east.")
-          .contains("all 3 partitions", "1 group");
+          .contains("of 3 partitions", "1 group");
       assertThat(switched.err()).contains("equal in every byte: 4 in 3 partitions.");
 
       assertThat(read(target)).containsExactly("4=kept");

@@ -59,7 +59,9 @@ class UndeleteToolsTest {
       admin.alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(0))).all().get();
       assertThat(topics("--undelete", "--topic", "orders").err())
           .contains("has been created since");
-      topics("--delete", "--topic", "orders");
+      assertThat(topics("--delete", "--topic", "orders").err())
+          .containsPattern("topics --undelete --topic-id \\S{22} --bootstrap-server " + servers)
+          .doesNotContain(id);
       ToolRun ambiguous = topics("--undelete", "--topic", "orders");
       assertThat(ambiguous.exitCode()).isEqualTo(ExitCode.FAILED);
       assertThat(ambiguous.err()).contains("2 deleted topics have this name");

@@ -185,7 +185,9 @@ public final class RestoreCommand extends RitsemCommand {
                 counted("the configs of ", rest.groupConfigs().size(), "group"))
             .flatMap(Optional::stream)
             .toList();
-    out.printf("%nAlso restored: %s.%n", others.isEmpty() ? "nothing" : String.join("; ", others));
+    if (!others.isEmpty()) {
+      out.printf("%nAlso restored: %s.%n", String.join("; ", others));
+    }
     if (!rest.access().hiddenUsers().isEmpty()) {
       out.println(
           "The source did not reveal the passwords of these users, so set them again: "

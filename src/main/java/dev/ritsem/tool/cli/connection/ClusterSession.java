@@ -84,6 +84,11 @@ public final class ClusterSession implements AutoCloseable {
     this.notices = new ConnectionNotices(options.err());
   }
 
+  /** See {@link ConnectionOptions#commandLine}. */
+  public String commandLine(String... arguments) {
+    return options.commandLine(arguments);
+  }
+
   /** A session that has not contacted its cluster yet; see {@link #requireBroker}. */
   public static ClusterSession prepare(ConnectionOptions options) {
     return new ClusterSession(options, /* isShortLived= */ true);

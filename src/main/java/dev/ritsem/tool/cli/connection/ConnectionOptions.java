@@ -5,13 +5,16 @@ import dev.ritsem.client.internal.settings.AdminKeys;
 import dev.ritsem.client.internal.settings.ConnectionKeys;
 import dev.ritsem.client.internal.settings.ProducerKeys;
 import dev.ritsem.tool.cli.command.ExitCode;
+import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.output.SafeWriter;
 import dev.ritsem.wire.transport.BrokerAddress;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +84,18 @@ public final class ConnectionOptions {
   /** Whether the command line names a cluster here. */
   public boolean isGiven() {
     return servers != null || config != null;
+  }
+
+  /** The command line of another command for the same cluster, quoted for a shell. */
+  public String commandLine(String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    if (servers != null) {
+      all.addAll(List.of("--bootstrap-server", servers));
+    }
+    if (config != null) {
+      all.addAll(List.of("--command-config", config.toString()));
+    }
+    return Launcher.commandLine(all.toArray(String[]::new));
   }
 
   /** Standard error of the command. */

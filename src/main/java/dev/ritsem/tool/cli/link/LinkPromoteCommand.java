@@ -38,7 +38,7 @@ final class LinkPromoteCommand extends NamedLinkCommand {
   @Override
   protected int run(ClusterSession cluster) {
     Optional<LinkDescription> before = LinkStatus.find(cluster, name());
-    before.ifPresent(link -> LinkStatus.print(link, err()));
+    before.ifPresent(link -> LinkStatus.print(cluster, link, err()));
     cluster.notice(System.lineSeparator() + RISKS);
     boolean isRehearsal = before.filter(link -> !link.link().prefix().isEmpty()).isPresent();
     if (!isRehearsal && before.filter(LinkPromoteCommand::reachesSource).isPresent()) {

@@ -4,7 +4,6 @@ import dev.ritsem.client.Admin;
 import dev.ritsem.client.admin.LinkDescription;
 import dev.ritsem.client.admin.LinkDescription.MirrorPartition;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.command.ToolException;
 import dev.ritsem.tool.cli.connection.ClusterSession;
 import dev.ritsem.tool.cli.output.JsonObject;
@@ -40,7 +39,7 @@ final class LinkStatus {
         .findFirst();
   }
 
-  static void print(LinkDescription link, PrintWriter out) {
+  static void print(ClusterSession cluster, LinkDescription link, PrintWriter out) {
     out.printf("Link %s from %s is %s.%n", link.link().name(), link.link().source(), state(link));
     if (link.state() == LinkDescription.State.FOLLOWING) {
       out.println(
@@ -64,7 +63,7 @@ final class LinkStatus {
       out.println();
       table.print(out);
     }
-    List<String> problems = problems(link);
+    List<String> problems = problems(cluster, link);
     if (!problems.isEmpty()) {
       out.println();
       problems.forEach(out::println);
@@ -72,7 +71,7 @@ final class LinkStatus {
     out.flush();
   }
 
-  private static List<String> problems(LinkDescription link) {
+  private static List<String> problems(ClusterSession cluster, LinkDescription link) {
     List<String> lines = new ArrayList<>(link.problems());
     grouped(
             link.partitions().stream().filter(one -> one.problem().isPresent()).toList(),
@@ -82,7 +81,7 @@ final class LinkStatus {
     if (link.partitions().stream().anyMatch(MirrorPartition::isStopped)) {
       lines.add(
           "A stopped partition keeps its records. To copy its topic again from the beginning, see '%s'."
-              .formatted(Launcher.commandLine("link", "resync", link.link().name())));
+              .formatted(cluster.commandLine("link", "resync", link.link().name())));
     }
     link.partitions().stream()
         .filter(one -> one.missedRecords() > 0)

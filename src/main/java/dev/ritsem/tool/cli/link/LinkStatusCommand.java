@@ -41,7 +41,7 @@ final class LinkStatusCommand extends DiagnosticCommand {
     } else if (links.isEmpty()) {
       cluster.notice("There are no links.");
     } else {
-      links.forEach(link -> LinkStatus.print(link, out()));
+      links.forEach(link -> LinkStatus.print(cluster, link, out()));
     }
     return links.stream().allMatch(LinkDescription::isHealthy) ? ExitCode.OK : ExitCode.FAILED;
   }

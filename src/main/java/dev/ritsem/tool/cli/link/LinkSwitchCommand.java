@@ -109,7 +109,7 @@ final class LinkSwitchCommand extends NamedLinkCommand {
         fencesSource ? drainBehindFence(cluster, verification) : drain(cluster, verification);
     cluster.request(admin -> admin.promoteLink(name()));
     return report(
-        "Switched link %s. The source %s and has no open transaction, all %s have reached its end offsets, and the offsets of %s are copied. Point the clients at this cluster."
+        "Switched link %s. The source %s and has no open transaction, and the records of %s and the offsets of %s are copied completely. Point the clients at this cluster."
             .formatted(
                 name(),
                 fencesSource ? "is fenced" : "no longer changes",

@@ -2,7 +2,6 @@ package dev.ritsem.tool.cli.link;
 
 import dev.ritsem.tool.cli.cluster.DiagnosticCommand;
 import dev.ritsem.tool.cli.command.ExitCode;
-import dev.ritsem.tool.cli.command.Launcher;
 import dev.ritsem.tool.cli.output.JsonObject;
 import picocli.CommandLine.Parameters;
 
@@ -32,6 +31,6 @@ abstract class NamedLinkCommand extends DiagnosticCommand {
 
   /** The command line of another command for this link. */
   final String command(String subcommand) {
-    return Launcher.commandLine("link", subcommand, name);
+    return connection().commandLine("link", subcommand, name);
   }
 }

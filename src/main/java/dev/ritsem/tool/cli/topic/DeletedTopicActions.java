@@ -12,8 +12,8 @@ import dev.ritsem.tool.cli.output.TextTable;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -85,25 +85,32 @@ final class DeletedTopicActions {
    * would also select topics that were deleted earlier.
    */
   void explainUndo(Set<String> names) {
-    String selection =
-        names.size() == 1
-            ? names.iterator().next()
-            : names.stream()
-                .sorted()
-                .map(name -> name.replace(".", "[.]"))
-                .collect(Collectors.joining("|"));
-    Map<String, Instant> newest = new HashMap<>();
-    session.deletedTopics().stream()
-        .filter(topic -> names.contains(topic.name()))
-        .forEach(topic -> newest.put(topic.name(), topic.purgeAt()));
+    List<DeletedTopicListing> kept =
+        session.deletedTopics().stream().filter(topic -> names.contains(topic.name())).toList();
+    Map<String, DeletedTopicListing> newest = new TreeMap<>();
+    kept.forEach(topic -> newest.put(topic.name(), topic));
     newest.values().stream()
+        .map(DeletedTopicListing::purgeAt)
         .min(Comparator.naturalOrder())
         .ifPresent(until ->
             session.notice(
                 "To undo this before %s, run: %s"
                     .formatted(
-                        time(until),
-                        Launcher.commandLine("topics", "--undelete", "--topic", selection))));
+                        time(until), undoCommand(newest.values(), kept.size() > newest.size()))));
+  }
+
+  private String undoCommand(Collection<DeletedTopicListing> topics, boolean hasNamesakes) {
+    if (topics.size() == 1) {
+      DeletedTopicListing only = topics.iterator().next();
+      return hasNamesakes
+          ? session.commandLine("topics", "--undelete", "--topic-id", only.topicId().toString())
+          : session.commandLine("topics", "--undelete", "--topic", only.name());
+    }
+    String selection =
+        topics.stream()
+            .map(topic -> topic.name().replace(".", "[.]"))
+            .collect(Collectors.joining("|"));
+    return session.commandLine("topics", "--undelete", "--topic", selection);
   }
 
   /** One topic that cannot return does not keep the others away. Returns the exit code. */
@@ -185,7 +192,7 @@ final class DeletedTopicActions {
     if (isDeleted(name)) {
       session.notice(
           "Earlier deleted topics of this name remain. To purge them too, run: "
-              + Launcher.commandLine("topics", "--purge", "--topic", name));
+              + session.commandLine("topics", "--purge", "--topic", name));
     }
   }
 

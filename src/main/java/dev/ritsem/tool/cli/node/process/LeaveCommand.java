@@ -150,8 +150,8 @@ public final class LeaveCommand extends DiagnosticCommand {
   private void stop(String clusterId) {
     if (!local.stop(clusterId, node, connection().err())) {
       report(
-          "Node %s is empty. To continue, stop it on its machine: %s"
-              .formatted(node, Launcher.commandLine("stop", "--node-id", Integer.toString(node))));
+          "Node %s is empty. To continue, stop it on its machine: stop its service, or run '%s'"
+              .formatted(node, Launcher.commandLine("stop", "--data", "DIRECTORY")));
     }
   }
 

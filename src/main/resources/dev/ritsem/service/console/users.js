@@ -11,13 +11,13 @@ const QUOTAS = {
   producer_byte_rate: {
     label: 'Produce rate',
     option: '--produce',
-    text: bytes,
+    text: value => bytes(value) + '/s',
     hint: 'Bytes per second, such as 500k or 10M',
   },
   consumer_byte_rate: {
     label: 'Fetch rate',
     option: '--fetch',
-    text: bytes,
+    text: value => bytes(value) + '/s',
     hint: 'Bytes per second, such as 500k or 10M',
   },
   request_percentage: {
@@ -39,7 +39,7 @@ const quotaText = quotas =>
     .map(([name, value]) => `${QUOTAS[name]?.label || name}: ${(QUOTAS[name]?.text || count)(value)}`)
     .join(', ');
 const aclText = acl =>
-  `${acl.permission === 'deny' ? 'not ' : ''}${acl.operation.replace('-', ' ')} ${acl.type === 'cluster' ? 'the cluster' : `${acl.type.replace('-', ' ')} ${acl.name}`}`;
+  `${acl.permission === 'deny' ? 'denied: ' : ''}${acl.operation.replace('-', ' ')} on ${acl.type === 'cluster' ? 'the cluster' : `${acl.type.replace('-', ' ')} ${acl.name}`}`;
 
 export function UsersPage() {
   const { query } = useAddress();
@@ -54,7 +54,7 @@ export function UsersPage() {
           user => html`<tr key=${user.name}><td><a href=${'/users/' + encodeURIComponent(user.name)}>${called(user.name)}</a></td>
           <td class="minor">${user.password ? 'yes' : '–'}</td>
           <td>${!user.acls ? html`<span class="warn">all (no authorizer)</span>` : user.acls.length === 0 ? html`<span class="muted">no ACLs</span>` : user.acls.slice(0, 3).map(aclText).join(', ') + (user.acls.length > 3 ? ` and ${user.acls.length - 3} more` : '')}</td>
-          <td class="minor small">${quotaText(user.quotas) || '–'}</td></tr>`,
+          <td class="minor">${quotaText(user.quotas) || '–'}</td></tr>`,
         )}</tbody></table>`
       }</div>`}<//>
     <p class="muted small">Users who authenticate with certificates, tokens or password files are listed only if they have ACLs or quotas. Super users bypass ACLs.</p><//>`;
@@ -132,7 +132,7 @@ function Quotas({ user, close }) {
   return html`<${ActionDialog} title=${'Quotas of ' + called(user.name)} verb="Save" close=${close}
     ready=${changed.length > 0 && changed.every(([, value]) => value !== undefined)} request=${{ method: 'PUT', path: of(user.name) + '/quotas', body: { quotas: Object.fromEntries(changed) } }}
     command=${[isRemoving && written(['ritsem quotas remove', who]), set].filter(Boolean).join(' && ') || 'ritsem quotas list'}>
-    <p class="muted">${user.name === EVERYBODY ? 'These defaults apply to every user who has no quota. ' : ''}Quotas apply per node. Clients that exceed a quota are throttled.</p>
+    <p class="muted">${user.name === EVERYBODY ? 'These defaults apply to every user who has no quota. ' : ''}Quotas apply per node, except for the mutation rate. Clients that exceed a quota are throttled.</p>
     <div class="row">${Object.entries(QUOTAS).map(
       (
         [name, quota],

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,7 +55,7 @@ class EnvironmentsIT {
     NODES
   }
 
-  private final List<Integer> ports = Stream.generate(FreePorts::next).limit(9).toList();
+  private final Map<Map.Entry<Integer, Use>, Integer> ports = new ConcurrentHashMap<>();
   private final Map<Integer, RunningProgram> running = new HashMap<>();
   private final List<String> settings = new ArrayList<>();
   private final List<TcpProxy> proxies = new ArrayList<>();
@@ -93,7 +94,7 @@ class EnvironmentsIT {
   @Test
   void onlyIpv6() throws IOException {
     assumeTrue(
-        NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "needs IPv6");
+        NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null, "needs IPv6");
     clientHost = "[::1]";
     host = id -> "[::1]";
     form();
@@ -309,7 +310,7 @@ class EnvironmentsIT {
   }
 
   private int port(int id, Use use) {
-    return ports.get(IDS.size() * use.ordinal() + id - 1);
+    return ports.computeIfAbsent(Map.entry(id, use), _ -> FreePorts.next());
   }
 
   private String bootstrap() {

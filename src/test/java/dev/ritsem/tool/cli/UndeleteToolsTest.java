@@ -2,9 +2,12 @@ package dev.ritsem.tool.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.ErrorCode;
+import dev.ritsem.broker.server.RawClient;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.tool.cli.command.ExitCode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +21,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,6 +103,46 @@ class UndeleteToolsTest {
     }
 
     assertThat(read("payments")).containsExactly("committed", "continued");
+  }
+
+  @Test
+  void anOffsetInAnOpenTransactionIsUnstableOnlyWhileItsTopicExists() throws Exception {
+    topics("--create", "--topic", "input");
+    TopicPartition partition = new TopicPartition("input", 0);
+    try (KafkaProducer<String, String> producer = producer("copier");
+        KafkaConsumer<String, String> consumer =
+            new KafkaConsumer<>(
+                Map.of("bootstrap.servers", servers, "group.id", "copiers"),
+                new StringDeserializer(),
+                new StringDeserializer());
+        RawClient client =
+            new RawClient(Integer.parseInt(servers.substring(servers.lastIndexOf(':') + 1)))) {
+      producer.beginTransaction();
+      producer.sendOffsetsToTransaction(
+          Map.of(partition, new OffsetAndMetadata(1)), consumer.groupMetadata());
+
+      topics("--delete", "--topic", "input");
+      assertThat(errorOfStableOffset(client)).isEqualTo(ErrorCode.NONE);
+      topics("--undelete", "--topic", "input");
+      assertThat(errorOfStableOffset(client)).isEqualTo(ErrorCode.UNSTABLE_OFFSET_COMMIT);
+    }
+  }
+
+  private static ErrorCode errorOfStableOffset(RawClient client) throws IOException {
+    OffsetFetchResponseData response =
+        (OffsetFetchResponseData)
+            client.ask(
+                ApiKeys.OFFSET_FETCH,
+                7,
+                new OffsetFetchRequestData()
+                    .setGroupId("copiers")
+                    .setRequireStable(true)
+                    .setTopics(
+                        List.of(
+                            new OffsetFetchRequestTopic()
+                                .setName("input")
+                                .setPartitionIndexes(List.of(0)))));
+    return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
   }
 
   @Test

@@ -296,8 +296,11 @@ public final class GroupOffsets {
           offsets.add(PartitionOffset.none(number, ErrorCode.NONE));
           continue;
         }
-        Entry entry = saved().find(new TopicPartition(topic.name(), number), topic.topicId());
-        offsets.add(fetched(topic.name(), number, entry, request.requireStable()));
+        TopicPartition partition = new TopicPartition(topic.name(), number);
+        Entry entry = saved().find(partition, topic.topicId());
+        boolean requireStable =
+            request.requireStable() && !saved().hidesOpen(partition, topic.topicId());
+        offsets.add(fetched(topic.name(), number, entry, requireStable));
       }
       answer.add(new TopicOffsets(topic.name(), topic.topicId(), offsets));
     }

@@ -73,6 +73,15 @@ record SavedOffsets(OffsetsState state, ClusterImage topics) {
         : state.committed().get(keyOf(partition, topicId));
   }
 
+  /**
+   * Whether the offsets of a partition in open transactions are all of a deleted topic.
+   *
+   * @param topicId as for {@link #find}
+   */
+  boolean hidesOpen(TopicPartition partition, TopicId topicId) {
+    return topicId.equals(TopicId.ZERO) && state.openOffsets(partition).allMatch(this::isOfDeleted);
+  }
+
   private static boolean isOfOther(Entry entry, TopicId topicId) {
     TopicId committed = entry.offset().topicId();
     return !committed.equals(topicId) && !committed.equals(TopicId.ZERO);

@@ -155,6 +155,14 @@ class ShareRequestsTest {
     assertThat(deleted.errorCode()).isZero();
   }
 
+  @Test
+  void anEmptyGroupIdOpensNoSessionAndHasNone() throws IOException {
+    assertThat(ErrorCode.of(ask(request("", 0, 1)).errorCode()))
+        .isEqualTo(ErrorCode.INVALID_REQUEST);
+    assertThat(ErrorCode.of(ask(request("", 1, 1)).errorCode()))
+        .isEqualTo(ErrorCode.SHARE_SESSION_NOT_FOUND);
+  }
+
   private static ShareFetchRequestData request(String group, int epoch, int maxRecords) {
     return new ShareFetchRequestData()
         .setGroupId(group)

@@ -60,12 +60,15 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
   @Override
   public void handle(ShareFetchRequestData request, RequestContext context, Reply reply) {
     version.require();
-    if (request.groupId() != null) {
-      context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
-    }
-    ShareVersion.requireId("GroupId", request.groupId());
-    ShareVersion.requireMemberId(request.memberId());
     boolean opens = request.shareSessionEpoch() == ShareSessions.OPEN_EPOCH;
+    if (request.groupId() == null) {
+      throw new WireException(ErrorCode.INVALID_REQUEST, "GroupId must be set.");
+    }
+    context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
+    if (opens) {
+      ShareVersion.requireId("GroupId", request.groupId());
+    }
+    ShareVersion.requireMemberId(request.memberId());
     check(request, opens);
     ShareFetchOperation operation;
     try {

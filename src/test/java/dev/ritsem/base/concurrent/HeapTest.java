@@ -22,13 +22,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HeapTest {
   /** Fills its heap, frees parts of it, and prints each time whether the heap is nearly full. */
   static final class Filler {
+    /** Nearly full, but G1 still has room to compact without stopping all threads. */
+    private static final double FILLED_SHARE = 0.89;
+
     private static final int CHUNK_BYTES = 1_000;
+    private static final int ARRAY_HEADER_BYTES = 16;
     private static final Object[] chunks = new Object[200_000];
     private static long fullCollections;
+
+    /** What the JVM needs before the first chunk; it grows with the class path. */
+    private static long ownBytes;
 
     private Filler() {}
 
     public static void main(String[] arguments) {
+      Heap.REAL.collect();
+      ownBytes = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
       fill();
       report("filled");
       // No part of the heap becomes empty, so only compaction makes room.
@@ -50,9 +59,9 @@ class HeapTest {
               .mapToLong(pool -> pool.getUsage().getMax())
               .max()
               .orElseThrow();
-      for (int i = 0; i < 0.86 * oldGenerationBytes / CHUNK_BYTES; i++) {
+      for (int i = 0; i < (FILLED_SHARE * oldGenerationBytes - ownBytes) / CHUNK_BYTES; i++) {
         if (chunks[i] == null) {
-          chunks[i] = new byte[CHUNK_BYTES];
+          chunks[i] = new byte[CHUNK_BYTES - ARRAY_HEADER_BYTES];
         }
       }
     }

@@ -25,7 +25,8 @@ final class KnownRoutes {
       /api/connectors  GET POST  ./{connector} DELETE  ./{connector}/pause POST
         ./{connector}/restart POST  ./{connector}/resume POST  ./{connector}/settings GET
       /api/deleted-topics  GET  ./{id} DELETE  ./{id}/undelete POST
-      /api/links  GET
+      /api  ./all-partitions GET  ./group-sizes GET  ./links GET  ./sign-on GET  ./token.js GET
+        ./topic-retention GET
       /api/groups  GET  ./{group} GET DELETE  ./{group}/members GET
         ./{group}/members/{member} DELETE  ./{group}/offsets POST GET
       /api/topics/{topic}  GET DELETE  ./content GET  ./deleting-settings GET  ./partitions POST

@@ -121,11 +121,17 @@ public final class AddPartitionsToTxnHandler
 
   /**
    * The errors of a transaction's partitions. Its result can be too slow for a coordinator to make.
+   *
+   * @param ofNegative the error of a partition with a negative number
    */
   private record TransactionErrors(
-      Requested requested, Function<TopicPartition, ErrorCode> errors) {
+      Requested requested, Function<TopicPartition, ErrorCode> errors, ErrorCode ofNegative) {
+    TransactionErrors(Requested requested, Function<TopicPartition, ErrorCode> errors) {
+      this(requested, errors, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
     static TransactionErrors all(Requested requested, ErrorCode error) {
-      return new TransactionErrors(requested, partition -> error);
+      return new TransactionErrors(requested, partition -> error, error);
     }
   }
 
@@ -276,7 +282,7 @@ public final class AddPartitionsToTxnHandler
       for (int partition : topic.partitions()) {
         ErrorCode error =
             partition < 0
-                ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                ? outcome.ofNegative()
                 : outcome.errors().apply(new TopicPartition(topic.name(), partition));
         partitions.add(
             new AddPartitionsToTxnPartitionResult()

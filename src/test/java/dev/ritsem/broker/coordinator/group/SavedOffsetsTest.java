@@ -12,6 +12,7 @@ import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicSoftDeleted;
 import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicUndeleted;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The offsets of topics that are deleted and undeleted. */
 class SavedOffsetsTest {
@@ -113,6 +114,21 @@ class SavedOffsetsTest {
     group.commit(at(SUCCESSOR, 1));
     assertThat(group.commit(at(SUCCESSOR, 1)).response()).containsExactly(ErrorCode.NONE);
     assertThat(offset(ID)).isEqualTo(11);
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void nothingLooksAtEveryOpenTransactionOfAPartition() {
+    int count = 50_000;
+    for (int producer = 0; producer < count; producer++) {
+      group.commitInTransaction(producer, at(ID, 11));
+    }
+
+    delete(ID);
+
+    for (int i = 0; i < count; i++) {
+      assertThat(group.fetch("t", 0, /* requireStable= */ true).error()).isEqualTo(ErrorCode.NONE);
+    }
   }
 
   @Test

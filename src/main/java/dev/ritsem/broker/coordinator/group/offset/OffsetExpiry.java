@@ -38,7 +38,7 @@ public final class OffsetExpiry {
   private static final int ID_CHARACTERS_AT_ONCE = 100_000;
 
   /** A {@link Noted} in the queue, without the name of its topic. */
-  private static final int NOTED_BYTES = 90;
+  private static final int NOTED_BYTES = 100;
 
   private final GroupOffsets offsets;
   private final OffsetSettings settings;

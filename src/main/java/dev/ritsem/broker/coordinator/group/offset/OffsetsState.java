@@ -1,5 +1,6 @@
 package dev.ritsem.broker.coordinator.group.offset;
 
+import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicPartition;
 import dev.ritsem.base.limit.HeapSize;
 import dev.ritsem.broker.coordinator.CoordinatorStateMachine;
@@ -9,7 +10,6 @@ import dev.ritsem.broker.coordinator.group.record.OffsetEvent.OffsetCommitted;
 import dev.ritsem.broker.coordinator.group.record.RepeatedGroupId;
 import dev.ritsem.broker.metadata.image.PersistentMap;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param committed by partition
  * @param open offsets in open transactions, by producer id; without empty entries
- * @param producers the keys of {@code open} by partition, each mapped to itself; without empty
- *     entries
+ * @param openByPartition the same offsets by partition; without empty entries
  * @param nextOrder the number of the next commit. If a transaction commits after an ordinary
  *     commit, the offset that was written later wins
  * @param heapBytes about what all offsets take
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 record OffsetsState(
     PersistentMap<TopicPartition, Entry> committed,
     PersistentMap<Long, Transaction> open,
-    PersistentMap<TopicPartition, PersistentMap<Long, Long>> producers,
+    PersistentMap<TopicPartition, OpenOffsets> openByPartition,
     long nextOrder,
     long heapBytes,
     int idBytes) {
@@ -53,9 +52,13 @@ record OffsetsState(
    *
    * @param timestampMs of the commit, whose number is used again if it is rolled back
    */
-  record EntryId(TopicPartition partition, long order, long timestampMs) {
+  record EntryId(TopicPartition partition, TopicId topicId, long order, long timestampMs) {
     static EntryId of(Entry entry) {
-      return new EntryId(entry.partition(), entry.order(), entry.offset().commitTimestampMs());
+      return new EntryId(
+          entry.partition(),
+          entry.offset().topicId(),
+          entry.order(),
+          entry.offset().commitTimestampMs());
     }
 
     boolean isOf(@Nullable Entry entry) {
@@ -79,23 +82,18 @@ record OffsetsState(
 
   /** Whether an open transaction has an offset for the partition. */
   boolean isOpen(TopicPartition partition) {
-    return producers.get(partition) != null;
+    return openByPartition.get(partition) != null;
   }
 
   /** The offsets of a partition in open transactions. */
-  Stream<Entry> openOffsets(TopicPartition partition) {
-    return producersOf(partition).values().stream()
-        .map(id -> Objects.requireNonNull(offsetsOf(id).get(partition)));
-  }
-
-  private PersistentMap<Long, Long> producersOf(TopicPartition partition) {
-    return Objects.requireNonNullElse(producers.get(partition), PersistentMap.empty());
+  OpenOffsets openOffsets(TopicPartition partition) {
+    return Objects.requireNonNullElse(openByPartition.get(partition), OpenOffsets.NONE);
   }
 
   /** Whether this commit is still the newest of its partition, or is in an open transaction. */
   boolean contains(EntryId entry) {
     return entry.isOf(committed.get(entry.partition()))
-        || openOffsets(entry.partition()).anyMatch(entry::isOf);
+        || openOffsets(entry.partition()).contains(entry);
   }
 
   /** How much a commit adds to {@link #heapBytes}; negative if it replaces a larger one. */
@@ -125,17 +123,19 @@ record OffsetsState(
       return without(partition);
     }
     long bytes = heapBytes + growthBy(partition, commit.committed().metadata(), producerId);
-    PersistentMap<TopicPartition, Entry> offsets =
-        offsetsOf(producerId).put(partition, new Entry(partition, commit.committed(), nextOrder));
-    return producerId == CoordinatorStateMachine.NO_PRODUCER
-        ? new OffsetsState(offsets, open, producers, nextOrder + 1, bytes, idBytes)
-        : new OffsetsState(
-            committed,
-            open.put(producerId, new Transaction(offsets)),
-            producers.put(partition, producersOf(partition).put(producerId, producerId)),
-            nextOrder + 1,
-            bytes,
-            idBytes);
+    Entry entry = new Entry(partition, commit.committed(), nextOrder);
+    PersistentMap<TopicPartition, Entry> offsets = offsetsOf(producerId).put(partition, entry);
+    if (producerId == CoordinatorStateMachine.NO_PRODUCER) {
+      return new OffsetsState(offsets, open, openByPartition, nextOrder + 1, bytes, idBytes);
+    }
+    OpenOffsets others = openOffsets(partition).without(offsetsOf(producerId).get(partition));
+    return new OffsetsState(
+        committed,
+        open.put(producerId, new Transaction(offsets)),
+        openByPartition.put(partition, others.with(producerId, entry)),
+        nextOrder + 1,
+        bytes,
+        idBytes);
   }
 
   /** The state after a transaction committed or aborted. */
@@ -145,18 +145,16 @@ record OffsetsState(
       return this;
     }
     PersistentMap<TopicPartition, Entry> counting = committed;
-    PersistentMap<TopicPartition, PersistentMap<Long, Long>> index = producers;
+    PersistentMap<TopicPartition, OpenOffsets> index = openByPartition;
     long bytes = heapBytes;
     for (Entry entry : ended.offsets().values()) {
       Entry present = counting.get(entry.partition());
       boolean wins = itCommitted && (present == null || present.order() < entry.order());
       counting = wins ? counting.put(entry.partition(), entry) : counting;
       bytes -= bytesOf(wins ? present : entry);
-      PersistentMap<Long, Long> others = producersOf(entry.partition()).remove(producerId);
+      OpenOffsets others = openOffsets(entry.partition()).without(entry);
       index =
-          others.size() == 0
-              ? index.remove(entry.partition())
-              : index.put(entry.partition(), others);
+          others.isEmpty() ? index.remove(entry.partition()) : index.put(entry.partition(), others);
     }
     return new OffsetsState(counting, open.remove(producerId), index, nextOrder, bytes, idBytes);
   }
@@ -165,8 +163,9 @@ record OffsetsState(
   private OffsetsState without(TopicPartition partition) {
     PersistentMap<Long, Transaction> stillOpen = open;
     long bytes = heapBytes - bytesOf(committed.get(partition));
-    for (long producerId : producersOf(partition)) {
-      bytes -= bytesOf(offsetsOf(producerId).get(partition));
+    for (OpenOffsets.Open one : openOffsets(partition).offsets()) {
+      long producerId = one.producerId();
+      bytes -= bytesOf(one.entry());
       PersistentMap<TopicPartition, Entry> rest = offsetsOf(producerId).remove(partition);
       stillOpen =
           rest.size() == 0
@@ -176,7 +175,7 @@ record OffsetsState(
     return new OffsetsState(
         committed.remove(partition),
         stillOpen,
-        producers.remove(partition),
+        openByPartition.remove(partition),
         nextOrder,
         bytes,
         idBytes);

@@ -48,7 +48,11 @@ record SavedOffsets(OffsetsState state, ClusterImage topics) {
 
   /** Whether an offset belongs to a topic that can be undeleted. */
   boolean isOfDeleted(Entry entry) {
-    return DeletedTopicsImage.of(topics).contains(entry.offset().topicId());
+    return isDeleted(entry.offset().topicId());
+  }
+
+  private boolean isDeleted(TopicId topicId) {
+    return DeletedTopicsImage.of(topics).contains(topicId);
   }
 
   /** Whether an offset was saved, and its topic has had a commit since its return. */
@@ -68,7 +72,7 @@ record SavedOffsets(OffsetsState state, ClusterImage topics) {
     if (topicId.equals(TopicId.ZERO)) {
       return entry == null || isOfDeleted(entry) ? null : entry;
     }
-    return entry != null && !isOfOther(entry, topicId)
+    return entry != null && !isOther(entry.offset().topicId(), topicId)
         ? entry
         : state.committed().get(keyOf(partition, topicId));
   }
@@ -79,11 +83,11 @@ record SavedOffsets(OffsetsState state, ClusterImage topics) {
    * @param topicId as for {@link #find}
    */
   boolean hidesOpen(TopicPartition partition, TopicId topicId) {
-    return topicId.equals(TopicId.ZERO) && state.openOffsets(partition).allMatch(this::isOfDeleted);
+    return topicId.equals(TopicId.ZERO)
+        && state.openOffsets(partition).topics().allMatch(this::isDeleted);
   }
 
-  private static boolean isOfOther(Entry entry, TopicId topicId) {
-    TopicId committed = entry.offset().topicId();
+  private static boolean isOther(TopicId committed, TopicId topicId) {
     return !committed.equals(topicId) && !committed.equals(TopicId.ZERO);
   }
 
@@ -92,7 +96,9 @@ record SavedOffsets(OffsetsState state, ClusterImage topics) {
    */
   @Nullable Entry endangeredBy(TopicPartition partition, TopicId topicId) {
     Entry entry = state.committed().get(partition);
-    if (entry == null || topicId.equals(TopicId.ZERO) || !isNeededByOther(entry, topicId)) {
+    if (entry == null
+        || topicId.equals(TopicId.ZERO)
+        || !isNeededOther(entry.offset().topicId(), topicId)) {
       return null;
     }
     Entry saved = state.committed().get(keyOf(partition, entry.offset().topicId()));
@@ -103,12 +109,12 @@ record SavedOffsets(OffsetsState state, ClusterImage topics) {
   boolean endangersOpen(TopicPartition partition, TopicId topicId) {
     return state.isOpen(partition)
         && !topicId.equals(TopicId.ZERO)
-        && state.openOffsets(partition).anyMatch(entry -> isNeededByOther(entry, topicId));
+        && state.openOffsets(partition).topics().anyMatch(open -> isNeededOther(open, topicId));
   }
 
-  private boolean isNeededByOther(Entry entry, TopicId topicId) {
-    return isOfOther(entry, topicId)
-        && DeletedTopicsImage.findUnpurged(topics, entry.offset().topicId()) != null;
+  private boolean isNeededOther(TopicId committed, TopicId topicId) {
+    return isOther(committed, topicId)
+        && DeletedTopicsImage.findUnpurged(topics, committed) != null;
   }
 
   /**

@@ -86,7 +86,7 @@ final class Retention {
     }
     long newestMs = active.maxTimestamp() >= 0 ? active.maxTimestamp() : active.lastModifiedMs();
     return config.deletionMs() >= 0
-        && hasExpired(active, newestMs)
+        && nowMs - newestMs > config.deletionMs()
         && (config.isTiered()
             || new Retention(view, config, Long.MAX_VALUE, nowMs).byTime() == closed);
   }
@@ -117,8 +117,8 @@ final class Retention {
   }
 
   /**
-   * A timestamp in the future keeps records, as in Kafka. But it must not keep them on the local
-   * disk if they have a copy.
+   * A timestamp in the future keeps records, as in Kafka. But it must not keep a closed segment on
+   * the local disk if that has a copy.
    */
   private boolean hasExpired(Segment segment, long newestMs) throws IOException {
     boolean agesByFile = newestMs > nowMs && config.isTiered() && !config.isCopyDisabled();

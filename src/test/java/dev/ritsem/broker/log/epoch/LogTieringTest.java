@@ -613,4 +613,16 @@ class LogTieringTest extends LogFixture {
 
     assertThat(log.applyRetention()).isOne();
   }
+
+  @Test
+  void aTimestampInTheFutureKeepsTheActiveSegmentOpen() {
+    disk.stampWith(clock::nowMs);
+    log.appendAsLeader(TestBatches.of(clock.nowMs() + 1_000_000, "future"), 0);
+    log.advanceHighWatermark(1);
+    clock.advanceMs(10_000);
+
+    assertThat(log.applyRetention()).isZero();
+
+    assertThat(log.view().segmentCount()).isOne();
+  }
 }

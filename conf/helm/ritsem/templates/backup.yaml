@@ -27,7 +27,7 @@ metadata:
   name: {{ $.Release.Name }}-restore-{{ list . $.Values.image | toJson | sha256sum | trunc 8 }}
   labels: {{ $labels }}
 spec:
-  # An attempt resumes where the last one has ended.
+  # An attempt resumes where the last one has ended, if it chooses the same point.
   backoffLimit: 10
 {{- else }}
 apiVersion: apps/v1

@@ -6,6 +6,9 @@
 {{- if not (or $.Values.tlsSecret .sourceRanges) }}
 {{- fail "without tlsSecret, external access requires external.sourceRanges: anyone who connects can change everything" }}
 {{- end }}
+{{- if and .sourceRanges (not $.Values.networkPolicy.enabled) }}
+{{- fail "external.sourceRanges requires networkPolicy.enabled: nothing else limits who connects to a node port" }}
+{{- end }}
 {{- range $number := until (int $.Values.replicas) }}
 {{- $port := add $.Values.external.firstPort $number }}
 ---

@@ -127,6 +127,10 @@ class HelmChartIT {
         .isEqualTo("10.0.0.0/8");
     assertThatThrownBy(() -> HelmChart.render(external, "--set=tlsSecret=,insecure=true"))
         .hasMessageContaining("external.sourceRanges");
+    assertThatThrownBy(() ->
+            HelmChart.render(
+                external, "--set=external.sourceRanges={10.0.0.0/8},networkPolicy.enabled=false"))
+        .hasMessageContaining("requires networkPolicy.enabled");
   }
 
   @Test

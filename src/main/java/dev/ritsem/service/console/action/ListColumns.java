@@ -13,6 +13,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -83,11 +84,12 @@ final class ListColumns {
     return last.thenApply(_ -> cells);
   }
 
-  /** It has just been deleted, or is no consumer group. */
+  /** It has just been deleted, is no consumer group, or reads a topic that the user may not see. */
   private static boolean hasNoValue(Throwable failure) {
     Throwable cause = CompletionCause.of(failure);
     return cause instanceof UnknownTopicOrPartitionException
         || cause instanceof GroupIdNotFoundException
+        || cause instanceof TopicAuthorizationException
         || cause instanceof IllegalArgumentException;
   }
 }

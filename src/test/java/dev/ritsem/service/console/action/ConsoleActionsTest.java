@@ -269,6 +269,41 @@ class ConsoleActionsTest {
   }
 
   @Test
+  void aGroupThatReadsAHiddenTopicIsOnlyMissingFromItsColumn() throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));
+        KafkaConsumer<String, String> member =
+            new KafkaConsumer<>(
+                Map.of(
+                    "bootstrap.servers",
+                    node.bootstrapServers(),
+                    "group.id",
+                    "auditors",
+                    "group.protocol",
+                    "consumer",
+                    "enable.auto.commit",
+                    false),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+      admin
+          .createAcls(
+              List.of(
+                  new AclBinding(
+                      new ResourcePattern(ResourceType.GROUP, "auditors", PatternType.LITERAL),
+                      new AccessControlEntry(
+                          "User:ada", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))))
+          .all()
+          .get(LIMIT_S, TimeUnit.SECONDS);
+      member.subscribe(List.of("salaries"));
+      awaitAsserted(() -> {
+        member.poll(Duration.ofMillis(50));
+        assertThat(member.assignment()).isNotEmpty();
+      });
+
+      assertThat(call("ada", "GET", "/api/group-sizes?name=auditors", "", 200)).isEmpty();
+    }
+  }
+
+  @Test
   void offsetsOfPartitionsWithEqualHashesAreRefused() throws Exception {
     List<String> topics = List.of("");
     for (int i = 0; i < 9; i++) {

@@ -151,8 +151,9 @@ class HealthToolsTest {
     assertThat(at("localhost:port", bundle).exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(file).hasBinaryContent("earlier".getBytes(UTF_8));
 
-    assertThat(at("localhost:" + FreePorts.next(), bundle).exitCode())
-        .isEqualTo(ExitCode.UNREACHABLE);
+    ToolRun unreachable = at("localhost:" + FreePorts.next(), bundle);
+    assertThat(unreachable.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+    assertThat(unreachable.err()).contains("The bundle has no logs", "--data");
     try (ZipFile zip = new ZipFile(file.toFile())) {
       assertThat(text(zip, "state.json")).contains("no broker at");
     }

@@ -36,6 +36,7 @@ public final class DebugBundleCommand extends DiagnosticCommand {
   /** The bytes taken from the end of each log. */
   private static final int LOG_BYTES_MAX = 5_000_000;
 
+  private static final String LOGS = "logs/";
   private static final int DEPTH = 3;
   private static final Pattern SECRET =
       Pattern.compile("(?i)((?:password|secret)[\\w.]*\"?\\s*[=:]\\s*)(?:\"[^\"]*\"|\\S+)");
@@ -87,11 +88,17 @@ public final class DebugBundleCommand extends DiagnosticCommand {
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
       // First, so that the file has them whatever fails later.
       for (Path log : logs()) {
-        write(zip, entries, "logs/" + data.relativize(log), withoutSecrets(end(log)));
+        write(zip, entries, LOGS + data.relativize(log), withoutSecrets(end(log)));
       }
       cluster.addTo(zip, entries);
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write " + file, e);
+    }
+    if (entries.stream().noneMatch(entry -> entry.startsWith(LOGS))) {
+      err()
+          .printf(
+              "The bundle has no logs, because there is no ritsem.log in %s. Choose another directory with --data, or add the nodes' logs yourself.%n",
+              data);
     }
     if (printsTable()) {
       out().printf("Wrote %s with %s.%n", file, String.join(", ", entries));

@@ -34,6 +34,7 @@
       <includes>
         <include>conf/**</include>
         <include>docs/**</include>
+        <include>scripts/bench/README.md</include>
         <include>examples/README.md</include>
         <include>examples/pom.xml</include>
         <include>examples/src/**</include>

@@ -241,7 +241,8 @@ class EventSourcingGuideTest {
 
   private static void assertNoLag(Admin admin, String group) throws Exception {
     var committed = get(admin.listConsumerGroupOffsets(group));
-    assertThat(committed).hasSize(2);
+    // A partition without an offset would count as unread, although it belongs to another range.
+    assertThat(committed).hasSize(8);
     for (var offset : committed.entrySet()) {
       var end = get(admin.listOffsets(Map.of(offset.getKey(), OffsetQuery.latest())));
       assertThat(end.values())

@@ -12,7 +12,9 @@ import dev.ritsem.base.concurrent.Callbacks;
 import dev.ritsem.base.concurrent.CompletionCause;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.StopAt;
+import dev.ritsem.client.admin.OffsetQuery;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -101,6 +104,7 @@ public final class SliceFeed {
                     stored
                         .get()
                         .thenApply(offset -> processed(now, start, offset))
+                        .thenCompose(own -> withOtherPartitions(own, start.layout(), admin))
                         .thenCompose(offsets -> admin.alterConsumerGroupOffsets(group, offsets))
                         .exceptionally(failure -> {
                           LOG.warn(
@@ -127,5 +131,24 @@ public final class SliceFeed {
         .in(layout).entrySet().stream()
             .collect(
                 Collectors.toMap(Map.Entry::getKey, one -> new OffsetAndMetadata(one.getValue())));
+  }
+
+  /**
+   * Tools count a partition without an offset as unread, so those of other ranges get their end.
+   */
+  private static CompletionStage<Map<TopicPartition, OffsetAndMetadata>> withOtherPartitions(
+      Map<TopicPartition, OffsetAndMetadata> own, JournalLayout layout, Admin admin) {
+    Map<TopicPartition, OffsetQuery> others =
+        IntStream.range(0, layout.partitions())
+            .mapToObj(number -> new TopicPartition(layout.topic(), number))
+            .filter(partition -> !own.containsKey(partition))
+            .collect(Collectors.toMap(partition -> partition, _ -> OffsetQuery.latest()));
+    return admin
+        .listOffsets(others)
+        .thenApply(ends -> {
+          Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(own);
+          ends.forEach((partition, end) -> all.put(partition, new OffsetAndMetadata(end.offset())));
+          return all;
+        });
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.Acknowledger;
@@ -295,7 +296,7 @@ class ConsumingGuideTest {
       @TestTopic String topic,
       @TestTopic String letters)
       throws Exception {
-    write(system, servers, topic, List.of("\0\0\0\7", "nonsense"));
+    write(system, servers, topic, List.of("\0\0\0\7", "nonsense", "\0\0\0\10"));
     ConsumerSettings<Deserialized<byte[]>, Deserialized<Integer>> consumerSettings =
         ConsumerSettings.create(
                 Deserialized.by(new ByteArrayDeserializer()),
@@ -307,26 +308,37 @@ class ConsumingGuideTest {
             .withBootstrapServers(servers);
     Queue<Integer> numbers = new ConcurrentLinkedQueue<>();
 
-    Sink<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>, ?> deadLetterSink =
-        Flow.<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>>create()
-            .map(message ->
-                ProducerEnvelope.<byte[], byte[], CommittableOffset>single(
-                    DeadLetters.of(letters, message.record()), message.committableOffset()))
-            .to(Producer.committableSink(rawSettings, CommitterSettings.create()));
+    Sink<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>, CompletionStage<Done>>
+        deadLetterSink =
+            Flow.<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>>create()
+                .map(message ->
+                    ProducerEnvelope.<byte[], byte[], CommittableOffset>single(
+                        DeadLetters.of(letters, message.record()), message.committableOffset()))
+                .toMat(
+                    Producer.committableSink(rawSettings, CommitterSettings.create()),
+                    Keep.right());
     DrainingControl<Done> control =
         Consumer.committableSource(
                 consumerSettings.withGroupId("careful"), Subscriptions.topics(topic))
-            .divertTo(deadLetterSink, message -> !message.record().value().isReadable())
+            .divertToMat(
+                deadLetterSink, message -> !message.record().value().isReadable(), Keep.both())
             .map(message -> {
               numbers.add(message.record().value().get());
               return message.committableOffset();
             })
-            .toMat(Committer.sink(CommitterSettings.create()), DrainingControl::create)
+            .toMat(
+                Committer.sink(CommitterSettings.create()),
+                (diverting, committed) ->
+                    DrainingControl.create(
+                        diverting.first(),
+                        diverting.second().thenCombine(committed, (_, done) -> done)))
             .run(system);
 
-    assertThat(take(system, servers, letters, 1)).containsExactly("nonsense");
+    await(() -> numbers.size() == 2);
     get(control.drainAndShutdown(system.executionContext()));
-    assertThat(numbers).containsExactly(7);
+    assertThat(committed(admin, "careful", topic)).isEqualTo(3);
+    assertThat(take(system, servers, letters, 1)).containsExactly("nonsense");
+    assertThat(numbers).containsExactly(7, 8);
   }
 
   private static long committed(Admin admin, String group, String topic) throws Exception {

@@ -21,9 +21,11 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stage that is created and dropped would hide the failure of its callback. */
+@Tag("pre-merge")
 class DroppedStagesTest {
   private static final Pattern CREATES_A_STAGE =
       Pattern.compile(

@@ -36,6 +36,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -206,6 +207,7 @@ class ConsumerControlTest {
 
   @ParameterizedTest
   @EnumSource(value = Way.class, names = "NODE_.*", mode = EnumSource.Mode.MATCH_ALL)
+  @Tag("pre-merge")
   void aPatternSubscriptionHasMatchingTopicsAndLaterOnes(Way way) throws Exception {
     String prefix = "match-" + way + "-";
     try (Admin admin = cluster.admin(way)) {

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A link to a source that requires TLS and SASL. */
 @Timeout(120)
+@Tag("pre-merge")
 class SecuredLinkTest {
   @Test
   void aCorrectedProfileIsReadAgainAndNoReportHasItsPassword(@TempDir Path directory)

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -91,6 +92,7 @@ class SendProducerTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aProducerThatFailsFailsAllItsCalls(RitsemCluster cluster, @TestTopic String topic)
       throws Exception {
     ProducerSettings<String, String> impatient =

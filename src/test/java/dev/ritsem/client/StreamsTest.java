@@ -29,6 +29,7 @@ import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -218,6 +219,7 @@ class StreamsTest {
 
   @ParameterizedTest
   @EnumSource(Way.class)
+  @Tag("pre-merge")
   void aTopicThatDoesNotExistFailsTheSinkInTime(Way way) {
     assertThatThrownBy(() ->
             get(

@@ -29,6 +29,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import scala.concurrent.duration.FiniteDuration;
@@ -91,6 +92,7 @@ class ClientMetricsGuideTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void lagAndCommits() {
     var running =
         Consumer.committableSource(consumer, Subscriptions.topics(topic))

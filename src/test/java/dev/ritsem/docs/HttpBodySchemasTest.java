@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Calls every public endpoint of a node, and validates the requests and responses against the
  * node's OpenAPI document. Undocumented fields fail, and so do documented fields that never occur.
  */
+@Tag("pre-merge")
 class HttpBodySchemasTest {
   private static final Path REQUESTS = Path.of("src/test/resources/docs/http-requests.txt");
   private static final Pattern REQUEST =

@@ -39,6 +39,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -61,6 +62,7 @@ class StateGuideTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void runsAndAnswersQueries(
       RitsemCluster cluster, ActorSystem<Void> system, @BootstrapServers String servers) {
     Source.single(new ProducerRecord<>("orders", "anna", "{\"cents\":250}"))

@@ -9,11 +9,13 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The snippet of docs/guides/develop/test.md. */
 @Timeout(120)
+@Tag("pre-merge")
 class TestKitGuideTest {
   @Test
   @RitsemTest(nodes = 3)

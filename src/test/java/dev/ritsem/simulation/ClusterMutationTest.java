@@ -47,11 +47,13 @@ class ClusterMutationTest {
   private static final int SEEDS_MAX = 200;
 
   @Test
+  @Tag("pre-merge")
   void aTruncationThatIsSkipped() {
     assertCaught(4, TruncationSkipped::new, InSyncReplicasAgree::new);
   }
 
   @Test
+  @Tag("pre-merge")
   void aReplicaThatIsCountedWithoutBeingInSync() {
     assertCaught(1, NonMemberCounted::new, InSyncReplicasAgree::new);
     assertCaught(1, NonMemberCounted::new, AcknowledgedRecordsStay::new);
@@ -105,6 +107,7 @@ class ClusterMutationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aLeaderThatIgnoresANewerLeaderEpoch() {
     assertCaught(
         8, LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * and only votes, like a controller-only node.
  */
 @ExtendWith(QuietLogs.class)
+@Tag("pre-merge")
 class DeafControllerSimulationTest {
   private static final int CUT_AFTER_MS = 4_000;
   private static final int FAILOVER_MS_MAX = 10_000;

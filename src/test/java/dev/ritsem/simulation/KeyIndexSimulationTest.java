@@ -85,6 +85,7 @@ class KeyIndexSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldWithAllFaults() {
     runWithAllFaults(Integer.getInteger("ritsem.simulation.seeds", 5));
   }

@@ -79,6 +79,7 @@ class LargeBatchSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldAndABatchWaitsForItsTurn() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, this::run);
   }

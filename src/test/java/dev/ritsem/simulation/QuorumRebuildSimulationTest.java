@@ -111,6 +111,7 @@ class QuorumRebuildSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHold() {
     run(Integer.getInteger("ritsem.simulation.seeds", 3));
   }

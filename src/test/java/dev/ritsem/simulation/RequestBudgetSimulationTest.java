@@ -178,6 +178,7 @@ class RequestBudgetSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldAndEachMechanismIsReached() {
     Coverage.runUntilAllAreReached(getClass(), Mechanism.class, this::run);
   }

@@ -167,6 +167,7 @@ class RestingUsersSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldWhileUsersRest() {
     Coverage.runUntilAllAreReached(getClass(), Delayed.class, this::run);
   }

@@ -75,6 +75,7 @@ public abstract class SimulationContract<S> {
   }
 
   @Test
+  @Tag("pre-merge")
   void equalSeedsGiveEqualRuns() {
     for (long seed = 1; seed <= EQUAL_RUNS; seed++) {
       assertThat(run(seed)).isEqualTo(run(seed));

@@ -37,6 +37,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -167,6 +168,7 @@ class CoordinatorRuntimeTest {
   // Loading.
 
   @Test
+  @Tag("pre-merge")
   void aPartitionIsServedAfterAllPossiblyCommittedRecordsAreLoaded() {
     serve(1);
     add(5);
@@ -250,6 +252,7 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aPartitionThatCannotBeReadIsLoadedAgain() {
     broker.createTopic();
     partition.store(batch("unreadable", 0));
@@ -750,6 +753,7 @@ class CoordinatorRuntimeTest {
 
   /** Each could keep other deleted topics, which no account pays for. */
   @Test
+  @Tag("pre-merge")
   void theEntitiesOfAPausedAccountSeeNewTopics() {
     serveWithCompactionBehind();
     String longId = entityId("g".repeat((int) WritePacing.BYTES_PER_SECOND / 100));
@@ -1020,6 +1024,7 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void slowTimersOfOneAccountLetThoseOfAnotherGoFirst() {
     serve(1);
     Queue<String> order = new ConcurrentLinkedQueue<>();
@@ -1040,6 +1045,7 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void loadedEntitiesThatAreSlowForTheFirstTimeDoNotHoldUpThoseInUse() {
     List<String> inUse = names("modest", 10);
     names(Counters.SLOW, 20).forEach(name -> partition.store(batch(name, 1)));
@@ -1051,6 +1057,7 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void loadedEntitiesThatWereSlowDoNotHoldUpTheOthers() {
     List<String> quick = names("quick", 10);
     names(Counters.SLOW, 20).forEach(name -> partition.store(batch(name, 1)));

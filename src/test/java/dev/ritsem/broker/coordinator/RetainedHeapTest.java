@@ -92,6 +92,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -265,6 +266,7 @@ class RetainedHeapTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aShareGroupThatHadManyTopics() {
     longOne = Name.TAG;
     for (int i = 1; i <= 1_000; i++) {

@@ -62,6 +62,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -218,6 +219,7 @@ class ConsoleLoadTest {
   /** Only the pager of a search, which has the page, refers to its decoder. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("pre-merge")
   void aSearchThatHasEndedIsNotKeptByAClientThatDoesNotRead(boolean isEvicted) {
     List<WeakReference<SchemaDecoder>> decoders = new ArrayList<>();
     HttpRoutes routes =

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * that handlers and queues hold are charged, and in the end nothing is charged or counted any more.
  */
 @ExtendWith(QuietLogs.class)
+@Tag("pre-merge")
 class HttpMemorySimulationTest {
   private static final int BUDGET_BYTES = 200_000;
   private static final int HEAVY_BYTES_MAX = 60_000;

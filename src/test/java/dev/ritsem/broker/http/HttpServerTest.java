@@ -42,6 +42,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -527,6 +528,7 @@ class HttpServerTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aClientThatStaysGetsEachChangeOfAState() throws Exception {
     try (Socket socket = connect(port)) {
       send(

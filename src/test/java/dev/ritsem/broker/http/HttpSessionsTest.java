@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HttpSessionsTest {
@@ -58,6 +59,7 @@ class HttpSessionsTest {
 
   /** A client can pad the header to the limit of all headers. */
   @Test
+  @Tag("pre-merge")
   void sessionsWithLongHeadersTakeMorePlaces() {
     String padded = "Basic " + " ".repeat(16_000) + "YWRh";
     String last = "";

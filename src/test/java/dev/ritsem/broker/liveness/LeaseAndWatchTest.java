@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * cut links (in one or both directions) and pauses of the process. Whenever the controller fences
  * the broker, its lease must have expired; and after the faults both must recover.
  */
+@Tag("pre-merge")
 class LeaseAndWatchTest {
   private static final long LATE_MAX = 150 * MS;
   private static final long DELAY_MAX = 40 * MS;

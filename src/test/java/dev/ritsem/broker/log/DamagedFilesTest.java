@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Any file but the records themselves may be damaged in any way: the partition opens, and its
  * readers find the same as before.
  */
+@Tag("pre-merge")
 class DamagedFilesTest {
   private static final BrokerId NODE = new BrokerId(1);
   private static final Path DATA = Path.of("/data");

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
  */
 class DerivedFilesPropertyTest {
   @Test
+  @Tag("pre-merge")
   void damagedDerivedFilesChangeNoAnswer() {
     Seeds.forEach(DerivedFilesPropertyTest.class, 12, seed -> new Run(seed, 2_000, 1).run());
   }

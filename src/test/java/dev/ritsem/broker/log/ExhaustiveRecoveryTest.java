@@ -85,6 +85,7 @@ class ExhaustiveRecoveryTest {
   /** A batch with a wrong offset can then look like the last one, behind a gap. */
   @ParameterizedTest
   @EnumSource
+  @Tag("pre-merge")
   void everyCutBehindABatchWithEveryBitOfItsHeader(Stop stop) {
     for (StoppedLog stopped : StoppedLog.all(stop)) {
       for (int batch = 0; batch < 2; batch++) {

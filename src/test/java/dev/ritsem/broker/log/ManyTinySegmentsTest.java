@@ -24,6 +24,7 @@ class ManyTinySegmentsTest extends LogFixture {
   }
 
   @Test
+  @Tag("pre-merge")
   void notEveryRollWritesTheChecksums() throws IOException {
     int writes = 0;
     for (int i = 0; i < 10; i++) {
@@ -35,6 +36,7 @@ class ManyTinySegmentsTest extends LogFixture {
   }
 
   @Test
+  @Tag("pre-merge")
   void aStopWritesThoseThatAreMissing() throws IOException {
     addSegmentWithoutChecksums();
 
@@ -57,6 +59,7 @@ class ManyTinySegmentsTest extends LogFixture {
 
   /** Waiting requests keep their views, so a copy for each roll would fill the heap. */
   @Test
+  @Tag("pre-merge")
   void viewsShareTheirSegmentLists() throws Exception {
     SegmentList before = (SegmentList) log.published().segments();
     List<Segment> copy = List.copyOf(before);

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,6 +69,7 @@ class CallDeadlineTest {
 
   /** The versions together leave more garbage than an ordinary operation may allocate. */
   @Test
+  @Tag("pre-merge")
   void aSmallSchemaIsComparedWithManyVersionsWhileTheHeapIsFull() {
     RegistryInMemory many = new RegistryInMemory();
     String fields =

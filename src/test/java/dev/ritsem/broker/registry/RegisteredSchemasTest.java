@@ -47,6 +47,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -468,6 +469,7 @@ class RegisteredSchemasTest {
   /** Each expensive record is abandoned at least once, and is still reported once. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("pre-merge")
   void expensiveRecordsOfManyUsersDoNotDelayAnOrdinaryOne(boolean areLarge) {
     leader.reply =
         number ->
@@ -503,6 +505,7 @@ class RegisteredSchemasTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LZ4", "SNAPPY"})
+  @Tag("pre-merge")
   void aBatchKeepsNoRecordAndNoCodecBetweenItsTurns(Compression codec) {
     leader.reply = number -> avro("guid", "int");
     ManualAttempts attempts = new ManualAttempts();

@@ -96,6 +96,7 @@ class RegistryOperationsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aHugeNormalizedFormIsRefusedAndDoesNotBlockItsSubject() {
     String versions = "/subjects/rides-value/versions";
     String begin = "message A {".repeat(100);
@@ -602,6 +603,7 @@ class RegistryOperationsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aCommonSchemaFitsUnderAThousandSubjectsOfASmallNode() {
     registry.limit(4_000_000);
     String schema = record("Ride", "k".repeat(10_000));

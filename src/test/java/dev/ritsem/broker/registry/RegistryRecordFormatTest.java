@@ -10,6 +10,7 @@ import dev.ritsem.broker.registry.RegistryEvent.SubjectCleared;
 import dev.ritsem.broker.registry.RegistryEvent.SubjectDeleted;
 import dev.ritsem.testing.RetainedHeap;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,6 +195,7 @@ class RegistryRecordFormatTest {
 
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void aDeletionThatChangesNothingDoesNotGoThroughTheVersions() {
     RegistryRecordFormat format = new RegistryRecordFormat(SystemClock.INSTANCE);
     RegistryState state = RegistryState.EMPTY;

@@ -3,6 +3,7 @@ package dev.ritsem.broker.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.wire.record.RecordIterator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the registry accepts must mean the same to the next leader. */
@@ -41,6 +42,7 @@ class RegistryReloadTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aSchemaWhoseStoredTextIsTooLongToBeReadIsRefused() {
     // The stored text has four characters for each of these.
     String schema = "option java_package = '%s';".formatted("\\\\t".repeat(251_000));

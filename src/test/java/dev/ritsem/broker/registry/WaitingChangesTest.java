@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +38,7 @@ class WaitingChangesTest {
         "PUT /mode/{subject}",
         "POST /subjects/{subject}/versions"
       })
+  @Tag("pre-merge")
   void aChangeThatWaitsKeepsNoTreeOfItsBody(String name) {
     String body =
         "{\"mode\":\"READWRITE\",\"schema\":\"\\\"int\\\"\",\"metadata\":{\"a\":[%s]}}"

@@ -86,6 +86,7 @@ class PipelinedRequestsFuzzTest {
 
   @Test
   @Timeout(120)
+  @Tag("pre-merge")
   void requestsHaveThePermissionsOfTheirUser() {
     Seeds.forEach(PipelinedRequestsFuzzTest.class, SCENARIOS, PipelinedRequestsFuzzTest::tell);
   }

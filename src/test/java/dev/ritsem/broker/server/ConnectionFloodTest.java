@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to new connections while the event loops are busy. */
@@ -64,6 +65,7 @@ class ConnectionFloodTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void anAddressMayLogInAndLeaveAThousandTimesASecond() throws Exception {
     for (int second = 0; second < 3; second++) {
       logInAndLeave(1_000);

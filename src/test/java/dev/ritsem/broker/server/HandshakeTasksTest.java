@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A handshake whose task waits for a thread. */
@@ -45,6 +46,7 @@ class HandshakeTasksTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void whatFollowsTheClientHelloIsNotRead() throws Exception {
     ByteBuffer bytes = ByteBuffer.allocateDirect(MORE_THAN_SOCKETS_HOLD);
     engine(true).wrap(ByteBuffer.allocate(0), bytes);

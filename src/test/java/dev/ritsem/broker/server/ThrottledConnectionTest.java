@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ThrottledConnectionTest {
@@ -136,6 +137,7 @@ class ThrottledConnectionTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aConnectionOfAnAddressOverItsQuotaIsClosed() throws Exception {
     ClientQuotas quotas = ofConnections(new QuotaSettings(2, 1), 1);
     HeldHandler<MetadataRequestData> handler =

@@ -52,6 +52,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -475,6 +476,7 @@ class UnauthenticatedClientsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void silentConnectionsBeforeTheLoginAreFew() throws Exception {
     start(SystemClock.INSTANCE);
     RawClient user = login("alice");
@@ -510,6 +512,7 @@ class UnauthenticatedClientsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aLoginHasATimeLimit() throws Exception {
     ManualClock clock = new ManualClock(1_000);
     start(clock);

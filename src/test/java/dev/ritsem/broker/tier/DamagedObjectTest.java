@@ -21,6 +21,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class DamagedObjectTest extends TieredPartitionInMemory {
   }
 
   @Test
+  @Tag("pre-merge")
   void aFlippedBitAnywhereInABatchCostsOnlyThatBatch() throws Exception {
     int[] fields = {
       RecordBatch.LENGTH_AT - 1,

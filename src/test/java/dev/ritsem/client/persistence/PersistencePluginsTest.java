@@ -282,6 +282,7 @@ class PersistencePluginsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aSaveDoesNotRecreateItsTopicWithTheDefaultRetention(RitsemCluster cluster) {
     ActorTestKit other =
         ActorTestKit.create(
@@ -394,6 +395,7 @@ class PersistencePluginsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void anActorSystemStartsWithoutAkkaPersistence() throws Exception {
     URL[] jars =
         Stream.of(

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Timers, expiry and the join of two streams, against models. */
@@ -97,6 +98,7 @@ class KeyedStateTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void timersThatDoNotFitInOneBatchKeepTheirOrder() {
     int keys = 21_000;
     TopologyDriver driver = new TopologyDriver(SETTINGS, KeyedStateTest::reminders, NOW, SYSTEM);

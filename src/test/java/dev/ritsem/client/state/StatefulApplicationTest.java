@@ -30,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +130,7 @@ class StatefulApplicationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aRekeyedStreamIsJoinedAndItsWindowClosesOnAQuietTopic() {
     Topic<String, Long> factors = test.topic(3);
     Topic<String, Long> bonuses = test.topic(3);
@@ -209,6 +211,7 @@ class StatefulApplicationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void anotherInputNeedsANewGroupButKeepsTheState() {
     runOnce(test.settings, 1);
     Topic<String, Long> more = test.topic(2);

@@ -30,6 +30,7 @@ class WatermarkSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void theOutputEqualsTheModel() {
     run(Integer.getInteger("ritsem.simulation.seeds", 6));
   }
@@ -63,6 +64,7 @@ class WatermarkSimulationTest {
   /** Also if all records have one timestamp, so that only the order of the tasks decides. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
+  @Tag("pre-merge")
   void fastTasksWaitInsteadOfFillingTheHeap(int msPerRecord) {
     int records = 6_000;
     Topic<String, Long> in = Topic.json("in", Long.class);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -36,6 +37,7 @@ class ConnectWorkersTest {
   private final MemoryBudget budget = new MemoryBudget(4_000_000);
 
   @Test
+  @Tag("pre-merge")
   void aResponseWithoutAnEndIsGivenUp() throws IOException {
     try (ServerSocket worker = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Settings settings =

@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What paths ask of brokers, and keep while they wait. */
@@ -77,6 +78,7 @@ class ClusterRoutesTest {
 
   /** The tree of each body takes about 6 MB. */
   @Test
+  @Tag("pre-merge")
   void aNewTopicDoesNotKeepTheTreeOfItsBody() {
     String body =
         "{\"topic_name\":\"t\",\"unknown\":[%s0]}".formatted("{\"a\":{}},".repeat(19_000));

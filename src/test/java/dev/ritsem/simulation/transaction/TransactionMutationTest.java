@@ -9,6 +9,7 @@ import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -78,6 +79,7 @@ class TransactionMutationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aPartitionAcceptsRecordsOutsideOfATransaction() {
     TransactionMutation mutation =
         new TransactionMutation() {

@@ -31,6 +31,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backing up and restoring. */
@@ -45,6 +46,7 @@ class BackupToolsTest extends BackedUpNodes {
   private static final ConfigResource BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
   @Test
+  @Tag("pre-merge")
   void aClusterReturnsAsItWasAtThePoint() throws Exception {
     try (KafkaProducer<String, String> producer =
             producer(source, Map.of("transactional.id", "t"));
@@ -181,6 +183,7 @@ class BackupToolsTest extends BackedUpNodes {
   }
 
   @Test
+  @Tag("pre-merge")
   void damageNamesWhatIsAffectedAndTheLastIntactPoint() throws Exception {
     write(source, "first");
     takePoint();

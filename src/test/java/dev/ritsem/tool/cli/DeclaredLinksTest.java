@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Links in the files of plan and apply. */
@@ -35,6 +36,7 @@ class DeclaredLinksTest extends LinkedNodes {
   }
 
   @Test
+  @Tag("pre-merge")
   void aPromotedMirrorIsExportedLikeAnyTopic() throws IOException {
     create();
     link("switch", "east");

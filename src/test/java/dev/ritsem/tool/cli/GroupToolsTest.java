@@ -201,6 +201,7 @@ class GroupToolsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
+  @Tag("pre-merge")
   void aMemberThatHasEndedWithoutLeavingIsRemoved(String protocol) {
     String name = "ended-" + protocol;
     fill(name, 1);

@@ -3,6 +3,7 @@ package dev.ritsem.tool.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,6 +30,7 @@ class HelpTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void descriptionsAreWholeSentencesAndExamplesAreNotWrapped() {
     SoftAssertions all = new SoftAssertions();
     for (CommandSpec command : CommandTree.all()) {

@@ -16,11 +16,13 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** One partition gets nearly all records of a node without a balancer, and then none. */
 @Timeout(180)
+@Tag("pre-merge")
 class HotPartitionTest {
   private static final int PARTITIONS = 6;
   private static final int RECORD_BYTES = 500_000;

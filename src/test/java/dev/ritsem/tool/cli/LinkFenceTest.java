@@ -17,11 +17,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fence that a switch sets at a Ritsem source. */
 class LinkFenceTest extends LinkedNodes {
   @Test
+  @Tag("pre-merge")
   void afterASwitchTheSourceTakesNeitherRecordsNorOffsets() throws Exception {
     write(source, "one");
     create();
@@ -49,6 +51,7 @@ class LinkFenceTest extends LinkedNodes {
   }
 
   @Test
+  @Tag("pre-merge")
   void aSwitchThatGivesUpLiftsTheFence() throws Exception {
     create();
     try (KafkaProducer<String, String> producer =
@@ -96,6 +99,7 @@ class LinkFenceTest extends LinkedNodes {
   }
 
   @Test
+  @Tag("pre-merge")
   void theFenceBelongsToItsLink() throws Exception {
     try (StartedNode third = node("third")) {
       link(third, "create", "east", "--from", source.bootstrapServers());
@@ -121,6 +125,7 @@ class LinkFenceTest extends LinkedNodes {
   }
 
   @Test
+  @Tag("pre-merge")
   void aRehearsalDoesNotFence() throws Exception {
     link("create", "test", "--from", source.bootstrapServers(), "--prefix", "test.");
 

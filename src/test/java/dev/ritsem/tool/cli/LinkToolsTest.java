@@ -34,11 +34,13 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Copying, switching and promoting. */
 class LinkToolsTest extends LinkedNodes {
   @Test
+  @Tag("pre-merge")
   void aSwitchKeepsOffsetsIdsTransactionsAndGroups() throws Exception {
     try (KafkaProducer<String, String> producer =
             producer(source, Map.of("transactional.id", "t"));
@@ -238,6 +240,7 @@ class LinkToolsTest extends LinkedNodes {
   }
 
   @Test
+  @Tag("pre-merge")
   void aPromotionWithoutTheSourceAbortsOpenTransactions() throws Exception {
     write(source, "one");
     create();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -129,6 +130,7 @@ class OutputFormatsTest {
     "quotas list @, /0/value, NUMBER",
     "quotas set --user ada --fetch 1M @, /result, STRING"
   })
+  @Tag("pre-merge")
   void standardOutputIsOneTypedDocument(String command, String pointer, JsonNodeType type)
       throws IOException {
     ToolRun json = run(command + " --output json");

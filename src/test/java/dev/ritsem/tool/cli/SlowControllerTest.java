@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
     settings =
         "create.topic.policy.class.name=dev.ritsem.tool.cli.SlowControllerTest$WaitingPolicy")
 @Timeout(60)
+@Tag("pre-merge")
 class SlowControllerTest {
   private static final CountDownLatch TOLD = new CountDownLatch(1);
 

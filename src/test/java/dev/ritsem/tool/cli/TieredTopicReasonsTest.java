@@ -14,12 +14,14 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The command {@code health NAME} names the cause if a topic is not copied to the remote storage.
  */
+@Tag("pre-merge")
 class TieredTopicReasonsTest {
   @Test
   void aStorageThatIsGoneAndOneThatIsBack(@TempDir Path directory) throws Exception {

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -268,6 +269,7 @@ class ToolsTest {
 
   /** As the documentation of Kafka's providers writes it. */
   @Test
+  @Tag("pre-merge")
   void oneFileOfPropertiesServesAllClients() throws Exception {
     Path file =
         Files.writeString(
@@ -305,6 +307,7 @@ class ToolsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void anOpenTransactionIsShownAndAborted() throws Exception {
     client("topics", "--create", "--topic", "bills");
     try (KafkaProducer<String, String> producer =

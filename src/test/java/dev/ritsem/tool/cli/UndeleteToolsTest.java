@@ -28,6 +28,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ class UndeleteToolsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void recordsConfigsAndOffsetsReturnAlthoughTheNameWasReused() throws Exception {
     TopicPartition partition = new TopicPartition("orders", 0);
     topics("--create", "--topic", "orders", "--config", "retention.ms=9000000");
@@ -146,6 +148,7 @@ class UndeleteToolsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aShareGroupContinuesWhereItWas() {
     topics("--create", "--topic", "jobs");
     ToolRun.at(servers, "done\n", "produce", "--topic", "jobs");

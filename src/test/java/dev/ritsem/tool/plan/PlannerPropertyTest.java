@@ -19,9 +19,11 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The files of one random cluster are applied to another one. */
+@Tag("pre-merge")
 class PlannerPropertyTest {
   private static final int CASES = 300;
 

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +88,7 @@ class RitsemCallsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void clientsWithEqualHashesAreToldApartQuickly() {
     List<ClientConnection> connections =
         IntStream.range(1 << 16, 1 << 17)

@@ -37,6 +37,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -183,6 +184,7 @@ class RequestDecoderTest {
 
   @ParameterizedTest
   @ValueSource(shorts = {4, 7})
+  @Tag("pre-merge")
   void asManyAssignmentsAreReadAsKafkaAccepts(short version) {
     for (int count : new int[] {999, 1_000, 2_500, 4_001, 4_002, 10_000}) {
       for (List<Integer> brokers : List.of(List.of(0), List.of(1), List.of(0, 1, 2))) {

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -18,6 +19,7 @@ class BatchRoundTripTest {
 
   @ParameterizedTest
   @EnumSource(Compression.class)
+  @Tag("pre-merge")
   void builtValidatedAndReadRecordsAreEqual(Compression compression) {
     Seeds.forEach(
         BatchRoundTripTest.class,
@@ -34,6 +36,7 @@ class BatchRoundTripTest {
 
   @ParameterizedTest
   @EnumSource(Compression.class)
+  @Tag("pre-merge")
   void kafkaReadsOurBatches(Compression compression) {
     Seeds.forEach(
         BatchRoundTripTest.class,
@@ -47,6 +50,7 @@ class BatchRoundTripTest {
 
   @ParameterizedTest
   @EnumSource(Compression.class)
+  @Tag("pre-merge")
   void weReadKafkasBatches(Compression compression) {
     Seeds.forEach(
         BatchRoundTripTest.class,
@@ -78,6 +82,7 @@ class BatchRoundTripTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void recompressedBatchesHaveTheSameRecordsForUsAndForKafka() {
     Seeds.forEach(
         BatchRoundTripTest.class,

@@ -8,8 +8,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("pre-merge")
 class NamedSchemaTest {
   @Test
   void globalIdsWithEqualHashesAreToldApartQuickly() {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ class ZstdBlocksTest {
         "28b52ffd" + "8100" + "00" + "00000000" + "010000",
         "28b52ffd" + "e3" + "00000000" + "0000000000000000" + "010000"
       })
+  @Tag("pre-merge")
   void tooManyBlocksAreRejectedBehindAnyFrame(String earlierFrame) throws IOException {
     assertThat(validate(flushed(10, earlierFrame)).recordCount()).isOne();
     assertTooLarge(flushed(40_000, earlierFrame));

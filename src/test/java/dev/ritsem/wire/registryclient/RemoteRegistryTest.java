@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The calls that reach a registry which is too busy for Eve. */
@@ -46,6 +47,7 @@ class RemoteRegistryTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aCallThatEscapingMakesTooLargeIsNotSent() {
     assertThat(register("\"".repeat(500_000))).isCompleted();
     assertThat(register("\"".repeat(1_000_000))).isCompletedExceptionally();

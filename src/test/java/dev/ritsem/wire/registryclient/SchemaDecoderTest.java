@@ -54,6 +54,7 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -544,6 +545,7 @@ class SchemaDecoderTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void anAccountWaitsAlthoughAnotherHasWaitedInVain() {
     SchemaDecoder all =
         decoder(id -> anyJson(), task -> {}, Duration.ofSeconds(1), new ManualClock(0));
@@ -625,6 +627,7 @@ class SchemaDecoderTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aRegistryWithTlsNeedsTheRightAuthority(@TempDir Path directory) throws Exception {
     TestCertificate certificate = TestCertificate.make(directory, "CN=registry", "dns:localhost");
     DefaultSslEngineFactory keys = new DefaultSslEngineFactory();

@@ -6,6 +6,7 @@ import java.util.List;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaCompatibility.SchemaCompatibilityType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ class AvroComparisonTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void agreesWithAvrosOwnComparison() throws Exception {
     RandomAvroSchemas random = new RandomAvroSchemas(1);
     int readable = 0;

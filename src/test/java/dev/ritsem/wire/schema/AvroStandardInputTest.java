@@ -23,6 +23,7 @@ import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class AvroStandardInputTest {
               .split(" "));
 
   @Test
+  @Tag("pre-merge")
   void agreesWithAvrosOwnDecoderOnRandomValues() throws Exception {
     RandomAvroSchemas schemas = new RandomAvroSchemas(1);
     Random random = new Random(1);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +87,7 @@ class CostlyValuesTest {
         "{'type':'enum','name':'E','symbols':['%s']}"
       })
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void aComparisonCountsTheLengthOfNames(String type) throws Exception {
     ParsedSchema reader = usedOften(type.formatted("a".repeat(700_000)), "reader");
     ParsedSchema writer = usedOften(type.formatted("a".repeat(700_000)), "writer");
@@ -175,6 +177,7 @@ class CostlyValuesTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void shortOptionsOfManyRangesAreRefused() {
     String text =
         "message M { extensions %s [%s]; }"
@@ -344,6 +347,7 @@ class CostlyValuesTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void avroJsonOfManyElementsIsTooLarge() throws Exception {
     ParsedSchema schema =
         parse(SchemaType.AVRO, "{'type':'array','items':{'type':'map','values':'int'}}");
@@ -429,6 +433,7 @@ class CostlyValuesTest {
 
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void zerosOfNestedNumbersCountAsSteps() throws Exception {
     ParsedSchema schema =
         parse(

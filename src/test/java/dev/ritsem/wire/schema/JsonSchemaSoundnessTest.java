@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a comparison allows must be true for values. */
+@Tag("pre-merge")
 class JsonSchemaSoundnessTest {
   private static final int PAIRS = 4_000;
 

@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Comparisons of few steps, each of which reads a long keyword again. */
 class JsonSchemaWorkTest {
   @Test
+  @Tag("pre-merge")
   void longListsOfTypesCount() throws Exception {
     assertGivesUp(
         "{\"type\":[%s]}".formatted(repeated("\"string\"", 50_000)), "{\"type\":\"string\"}");
   }
 
   @Test
+  @Tag("pre-merge")
   void partsThatAllowEverythingCount() throws Exception {
     assertGivesUp(
         "{\"items\":{\"allOf\":[%s]}}".formatted(repeated("true", 50_000)), "{\"items\":{}}");

@@ -11,6 +11,7 @@ import dev.ritsem.testing.ManualClock;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,6 +52,7 @@ class SchemaMemoryTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void theComparisonOfSmallSchemasIsCharged() throws Exception {
     ParsedSchema reader =
         parse(

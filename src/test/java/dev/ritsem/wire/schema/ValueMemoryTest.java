@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class ValueMemoryTest {
     "PROTOBUF, VALIDATE",
     "PROTOBUF, DECODE"
   })
+  @Tag("pre-merge")
   void onlyALargeValueNeedsRoomInTheBudget(SchemaType type, Operation operation) throws Exception {
     ParsedSchema schema = schema(type);
     assertThat(charged(operation, schema, MANY)).isGreaterThan(PeakMemory.ORDINARY_BYTES_MAX);

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -48,11 +49,13 @@ class RequestMemorySimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void anOwnerGetsItsFairShareWhateverOthersDo() {
     Seeds.forEach(RequestMemorySimulationTest.class, 60, seed -> besiege(Seeds.random(seed)));
   }
 
   @Test
+  @Tag("pre-merge")
   void heavyOwnersUnderBackPressureKeepTheirConnections() {
     Seeds.forEach(RequestMemorySimulationTest.class, 20, seed -> press(Seeds.random(seed)));
   }

@@ -36,6 +36,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -240,6 +241,7 @@ class SocketServerLimitsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aConnectionThatBeginsAFrameAndStallsIsClosed() throws Exception {
     ManualClock clock = new ManualClock(1_000);
     HeldHandler<MetadataRequestData> handler = new HeldHandler<>(ApiKeys.METADATA);
@@ -263,6 +265,7 @@ class SocketServerLimitsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void anIdleConnectionIsClosedButNotOneThatWaitsForAResponse() throws Exception {
     ManualClock clock = new ManualClock(1_000);
     HeldHandler<MetadataRequestData> handler = new HeldHandler<>(ApiKeys.METADATA);

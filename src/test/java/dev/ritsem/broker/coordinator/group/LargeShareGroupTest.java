@@ -46,6 +46,7 @@ class LargeShareGroupTest {
 
   /** With different subscriptions, each member gets a partition of each of its topics. */
   @Test
+  @Tag("pre-merge")
   void anAssignmentForWhichThereIsNoMemoryIsNotComputed() {
     List<String> names = IntStream.range(0, TOPICS).mapToObj(i -> "t" + i).toList();
     Map<TopicId, Set<Integer>> partitions = new HashMap<>();

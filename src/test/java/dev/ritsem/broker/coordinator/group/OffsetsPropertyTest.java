@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random commits, deletions, errors and lost responses: the offsets equal those of a simple model,
  * before and after a reload.
  */
+@Tag("pre-merge")
 class OffsetsPropertyTest {
   private static final int SEEDS = 100;
   private static final int STEPS = 200;

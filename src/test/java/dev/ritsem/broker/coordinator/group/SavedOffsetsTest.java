@@ -11,6 +11,7 @@ import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicPurged;
 import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicSoftDeleted;
 import dev.ritsem.broker.metadata.topic.DeletedTopicEvent.TopicUndeleted;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -118,6 +119,7 @@ class SavedOffsetsTest {
 
   @Test
   @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void nothingLooksAtEveryOpenTransactionOfAPartition() {
     int count = 50_000;
     for (int producer = 0; producer < count; producer++) {

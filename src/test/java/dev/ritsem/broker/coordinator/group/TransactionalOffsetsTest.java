@@ -9,6 +9,7 @@ import dev.ritsem.base.WireException;
 import dev.ritsem.broker.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.broker.coordinator.group.type.CommitterIdentity;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -96,6 +97,7 @@ class TransactionalOffsetsTest {
 
   @Test
   @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void aPartitionIsNotLookedUpInEveryOpenTransaction() {
     int count = 50_000;
     for (int i = 0; i < count; i++) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * has one outcome, each of its partitions receives it, a fenced producer changes nothing, and in
  * the end no transaction is open.
  */
+@Tag("pre-merge")
 class TransactionPropertyTest {
   private static final int SEEDS = 2_000;
   private static final int STEPS = 300;

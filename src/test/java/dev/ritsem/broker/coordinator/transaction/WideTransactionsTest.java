@@ -8,9 +8,11 @@ import dev.ritsem.broker.coordinator.Answer;
 import dev.ritsem.testing.CollidingNames;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("pre-merge")
 class WideTransactionsTest {
   @Test
   @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

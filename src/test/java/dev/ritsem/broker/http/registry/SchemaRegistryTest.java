@@ -20,6 +20,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -100,6 +101,7 @@ class SchemaRegistryTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aCopiedTopicIsServedWithoutARestart() throws Exception {
     int port = FreePorts.next();
     try (RitsemCluster cluster =

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.Test;
  * producers and open transactions equal those of a log without compaction. If old segments also
  * expire, this holds from the log start on.
  */
+@Tag("pre-merge")
 class CompactionPropertyTest {
   private static final int SEEDS = 25;
   private static final int STEPS = 250;

@@ -13,6 +13,7 @@ import dev.ritsem.wire.record.ControlRecordType;
 import dev.ritsem.wire.record.ValidatedBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ class LongReplayTest extends LogFixture {
   }
 
   @Test
+  @Tag("pre-merge")
   void expiredProducersDoNotPileUp() throws IOException {
     reopenWithOneSegment();
     int producers = 0;

@@ -50,6 +50,7 @@ public class RepairedLogPropertyTest {
   private static final long RETENTION_MS = 150_000;
 
   @Test
+  @Tag("pre-merge")
   void aRepairedLogEqualsThatOfItsLeader() {
     Seeds.forEach(RepairedLogPropertyTest.class, 250, seed -> new Run(seed).run());
   }

@@ -66,6 +66,7 @@ class DamagedRunningLogTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("pre-merge")
   void aBatchMovesOrGrows(Policy policy) throws IOException {
     flip(policy, OFFSET + 1, LAST_OFFSET_DELTA + 1);
   }

@@ -14,6 +14,7 @@ import dev.ritsem.broker.metadata.controller.RequestLimits;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AclControlTest {
@@ -68,6 +69,7 @@ class AclControlTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void manyFiltersMustNameTheirResourcesAndPrincipals() {
     List<AclRecord> acls = acls(RequestLimits.EVENTS_MAX);
     ask(new CreateAclRecords(acls));

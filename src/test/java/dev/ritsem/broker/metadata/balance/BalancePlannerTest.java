@@ -176,6 +176,7 @@ class BalancePlannerTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aNewNodeGetsItsShareWithFewCopies() {
     Seeds.forEach(
         BalancePlannerTest.class,

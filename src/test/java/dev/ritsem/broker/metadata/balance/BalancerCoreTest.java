@@ -37,6 +37,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BalancerCoreTest {
@@ -313,6 +314,7 @@ class BalancerCoreTest {
 
   /** The traffic of each topic has its own hours, and the controller changes between two nodes. */
   @Test
+  @Tag("pre-merge")
   void noPartitionMovesTwiceWithinTenMinutesOfADay() {
     pass(Duration.ofMinutes(10));
     settings = LOAD;

@@ -12,6 +12,7 @@ import dev.ritsem.wire.calls.BalancePlan.Obstacle;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HotPartitionsTest {
@@ -52,6 +53,7 @@ class HotPartitionsTest {
 
   /** Whatever the loads are: with a hot partition no plan makes the nodes even, and it is named. */
   @Test
+  @Tag("pre-merge")
   void namesWhatNoPlanEvensOut() {
     Seeds.forEach(
         HotPartitionsTest.class,

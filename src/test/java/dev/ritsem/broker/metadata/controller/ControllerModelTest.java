@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -58,6 +59,7 @@ class ControllerModelTest {
       List.of("delete", "compact", "1", "delete,compact", "");
 
   @Test
+  @Tag("pre-merge")
   void invariantsHoldForRandomRequests() {
     Seeds.forEach(ControllerModelTest.class, SEEDS, seed -> new Run(seed).run());
   }

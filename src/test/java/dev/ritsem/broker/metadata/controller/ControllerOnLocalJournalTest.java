@@ -57,6 +57,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +106,7 @@ class ControllerOnLocalJournalTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void storesTheLargestAllowedRequest() throws Exception {
     try (Node node = new Node(NioDisk.INSTANCE, directory, 1)) {
       node.register();
@@ -120,6 +122,7 @@ class ControllerOnLocalJournalTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aPowerLossLosesNoAcknowledgedChange() {
     Seeds.forEach(
         ControllerOnLocalJournalTest.class,

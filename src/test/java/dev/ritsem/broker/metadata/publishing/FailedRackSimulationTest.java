@@ -96,6 +96,7 @@ class FailedRackSimulationTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void partitionsHaveLeadersAgainInFiveSeconds(TestReporter reporter) {
     failRack(15_000, reporter);
   }

@@ -50,6 +50,7 @@ class ImageFollowingTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aResponseCountsAlthoughItsFetchWasRepeatedMeanwhile() throws IOException {
     feed.recovered(clusterOf(1, 2, 3).apply(topic("large", 60_000)));
     ImageFollowerCore follower = new ImageFollowerCore(ClusterImage.EMPTY);
@@ -85,6 +86,7 @@ class ImageFollowingTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aLargeImageIsSentInParts() throws IOException {
     feed.recovered(clusterOf(1, 2, 3));
     ImageFollowerCore follower = new ImageFollowerCore(feed.image());
@@ -99,6 +101,7 @@ class ImageFollowingTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aLostTransferStartsAgain() throws IOException {
     feed.recovered(clusterOf(1, 2, 3));
     commit(topic("large", 60_000));
@@ -114,6 +117,7 @@ class ImageFollowingTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void twoFollowersReceiveALargeImageWhileItChanges() throws IOException {
     feed.recovered(clusterOf(1, 2, 3).apply(topic("large", 60_000)));
     List<ImageFollowerCore> followers =

@@ -9,6 +9,7 @@ import dev.ritsem.broker.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.broker.metadata.controller.ClusterFixture;
 import dev.ritsem.broker.metadata.telemetry.ClientMetricsRequest.AlterClientMetrics;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ class ClientMetricsControlTest {
   /** Each node keeps them parsed, and goes through all of them for each client. */
   @ParameterizedTest
   @CsvSource({"match, client_id=a, 1, 100", "metrics, m, 10000, 10", "interval.ms, 100, 1, 1000"})
+  @Tag("pre-merge")
   void allSubscriptionsTogetherHaveALimit(String key, String part, int repeats, int fitting) {
     List<ConfigOperation> set = List.of(ConfigOperation.set(key, part.repeat(repeats)));
     for (int i = 0; i < fitting; i++) {

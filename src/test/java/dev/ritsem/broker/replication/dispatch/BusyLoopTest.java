@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -84,6 +85,7 @@ class BusyLoopTest {
 
   /** Each of the slow actors has ten slow messages. */
   @Test
+  @Tag("pre-merge")
   void anActorBetweenTwoBurstsDoesNotWaitForWholeMailboxes() throws Exception {
     ActorRef<Runnable> other = spawn("other");
     List<ActorRef<Runnable>> slow = spawnSlow().subList(0, SLOW_ACTORS / 2);

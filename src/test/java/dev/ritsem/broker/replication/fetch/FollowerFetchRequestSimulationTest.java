@@ -3,12 +3,14 @@ package dev.ritsem.broker.replication.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.testing.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Both sides of the protocol, from a seed: a slow connection that breaks, growing logs, changing
  * leaders, and followers that are slow, stop and return.
  */
+@Tag("pre-merge")
 class FollowerFetchRequestSimulationTest {
   private static final int SEEDS = 100;
 

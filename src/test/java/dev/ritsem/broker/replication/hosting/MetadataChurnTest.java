@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Metadata that change faster than the replicas can follow. */
@@ -124,6 +125,7 @@ class MetadataChurnTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void newReplicasWaitWhileManyAreBeingDeleted() {
     stalled = "first-";
     publish(created(FIRST, "first", MANY));
@@ -136,6 +138,7 @@ class MetadataChurnTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void theJournalForgetsManyDeletedReplicasWithoutWaitingForTheRetentionCheck() {
     publish(created(FIRST, "first", 1));
     for (int epoch = 1; !hasSnapshot(); epoch++) {

@@ -375,6 +375,7 @@ class ReplicasTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aReplicaWithoutFileHandlesIsOpenedLaterAndTheOthersContinue() {
     FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
     ManualClock clock = new ManualClock(1_700_000_000_000L);
@@ -409,6 +410,7 @@ class ReplicasTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aLogThatIsBrokenByAPassingFaultKeepsWhatWasAcknowledged() {
     FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
     ManualClock clock = new ManualClock(1_700_000_000_000L);
@@ -496,6 +498,7 @@ class ReplicasTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aReplicaThatCannotJournalItsRoleIsOfflineAndTheOthersContinue() {
     FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
     ManualClock clock = new ManualClock(1_700_000_000_000L);

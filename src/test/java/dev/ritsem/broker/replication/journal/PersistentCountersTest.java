@@ -14,10 +14,12 @@ import akka.persistence.typed.javadsl.RetentionCriteria;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Event-sourced behaviors on top of the plugins, as the node's own are. */
+@Tag("pre-merge")
 class PersistentCountersTest {
   private static final int COUNTERS = 50;
   private static final int ADDITIONS = 25;

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -479,6 +480,7 @@ class OpenedLogMemoryTest extends LogFixture {
   }
 
   @Test
+  @Tag("pre-merge")
   void expiredProducersDoNotFillAPartitionAfterARestart() {
     addProducers(100_000);
     clock.advanceMs(HOUR_MS);

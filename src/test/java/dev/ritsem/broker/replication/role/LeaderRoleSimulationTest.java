@@ -25,12 +25,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A leader with a real log on a disk that loses power or is full, step by step from a seed. After
  * the crash all acknowledged records must be there.
  */
+@Tag("pre-merge")
 class LeaderRoleSimulationTest {
   private static final BrokerId SELF = new BrokerId(1);
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);

@@ -34,6 +34,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -153,6 +154,7 @@ class AclAuthorizerTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aCachedSearchKeepsNeitherAllOfItsAclsNorALongPrincipal() {
     for (int length = 1; length <= 200; length++) {
       for (AclOperation operation : List.of(AclOperation.READ, AclOperation.WRITE)) {

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -111,6 +112,7 @@ class PolicyPluginsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void accountsTakeTurnsWhenAllThreadsAreBusy() throws Exception {
     Semaphore mayEnd = new Semaphore(0);
     Rule slow =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.base.limit.SharedBudget;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ScheduleMemoryTest {
@@ -35,6 +36,7 @@ class ScheduleMemoryTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void schedulesThatLoseTheirClaimBetweenStepsShrinkAtOnce() {
     for (int i = 0; i < 200; i++) {
       DeliverySchedule schedule = scheduleOf(RECORDS * 7 / 10);

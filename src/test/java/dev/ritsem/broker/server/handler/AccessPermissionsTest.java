@@ -65,6 +65,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -280,6 +281,7 @@ class AccessPermissionsTest {
 
   @ParameterizedTest
   @MethodSource("served")
+  @Tag("pre-merge")
   void anApiNeedsEachOfItsPermissions(ApiVersion range) throws IOException {
     ApiKeys api = ApiKeys.forId(range.apiKey());
     NavigableMap<Integer, List<Permission>> permissions = PERMISSIONS.get(api);

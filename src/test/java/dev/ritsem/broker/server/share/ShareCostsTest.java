@@ -77,6 +77,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
 import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -270,6 +271,7 @@ class ShareCostsTest {
   /** The ids have one hash, and no single request names enough of them to be refused. */
   @Test
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void aSessionOfCollidingTopicIdsIsAnsweredQuickly() {
     fetch(request(0).setMaxRecords(0));
     int epoch = 1;

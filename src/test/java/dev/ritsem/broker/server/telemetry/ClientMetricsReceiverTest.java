@@ -34,6 +34,7 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientMetricsReceiverTest {
@@ -212,6 +213,7 @@ class ClientMetricsReceiverTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void seriesWithEqualHashesAreToldApartQuickly() {
     int count = ClientMetricsReceiver.SERIES_MAX - 1;
     Gauge.Builder series = Gauge.newBuilder();

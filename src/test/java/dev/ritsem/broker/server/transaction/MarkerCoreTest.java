@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -282,6 +283,7 @@ class MarkerCoreTest {
    * With random errors and changes of leaders, each decision is executed exactly once in the end.
    */
   @Test
+  @Tag("pre-merge")
   void everyDecisionIsCarriedOut() {
     Seeds.forEach(MarkerCoreTest.class, 20, seed -> new MarkerCoreTest().carriesOut(seed));
   }

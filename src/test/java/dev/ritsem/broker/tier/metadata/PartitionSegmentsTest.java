@@ -20,6 +20,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same records give the same answers as Kafka's own classes. */
@@ -31,6 +32,7 @@ class PartitionSegmentsTest {
   private static final long OFFSET_STEP = 7;
 
   @Test
+  @Tag("pre-merge")
   void answersAreThoseOfKafka() {
     try (CapturedLog log = new CapturedLog("org.apache.kafka.server.log.remote", Level.OFF)) {
       Seeds.forEach(

@@ -21,12 +21,14 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Nodes that write and read the metadata topic while requests fail, are handled twice or late, and
  * leaders change: each completed write can be read at once, and at the end all nodes agree.
  */
+@Tag("pre-merge")
 class SegmentMetadataSimulationTest {
   private static final int RUNS = 80;
   private static final int STEPS = 2_000;

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -178,6 +179,7 @@ class RecordFilterTest {
   @ParameterizedTest
   @CsvSource({"'', a", "value~, a", "'', İ", "value~, Σ"})
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void aSearchTakesLinearTime(String field, String letter) {
     RecordFilter filter = RecordFilter.parse(field + letter.repeat(100_000) + "b");
 

@@ -176,6 +176,7 @@ class RecordPagerTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aRecordThatIsTooLargeToFilterIsNamed() {
     append(0, 0, 0, "x".repeat(5_000_000) + "needle");
     assertThat(read(false, List.of()).toString()).doesNotContain("too large");

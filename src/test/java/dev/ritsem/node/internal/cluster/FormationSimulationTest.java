@@ -7,12 +7,14 @@ import dev.ritsem.simulation.SimulationContract;
 import dev.ritsem.testing.Seeds;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
 /**
  * How the nodes of a grown cluster find each other, while they restart, links lose messages or are
  * cut, and the first node loses its disk. That node founds no second cluster within reach of the
  * first, a second cluster stops when it is reached, and its data never join the first.
  */
+@Tag("pre-merge")
 public class FormationSimulationTest extends SimulationContract<FormationSimulationTest.Course> {
   /**
    * What happened in a run.

@@ -8,6 +8,7 @@ import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class VoterDiscoveryCoreTest {
@@ -47,6 +48,7 @@ class VoterDiscoveryCoreTest {
 
   /** In any order of messages, with nodes that begin to know at any time. */
   @Test
+  @Tag("pre-merge")
   void allNodesFindTheSameVoters() {
     Seeds.forEach(
         VoterDiscoveryCoreTest.class,

@@ -43,6 +43,7 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,6 +94,7 @@ class RecordActionsTest {
 
   /** The tree of each body takes about 6 MB. */
   @Test
+  @Tag("pre-merge")
   void aRecordThatWaitsForItsSchemaDoesNotKeepTheTreeOfItsBody() {
     String body =
         "{\"schema\":true,\"value\":\"1\",\"unknown\":[%s0]}"

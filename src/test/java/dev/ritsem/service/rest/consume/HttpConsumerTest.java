@@ -30,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A consumer whose brokers never respond. */
@@ -83,6 +84,7 @@ class HttpConsumerTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void anAbortedConsumerKeepsNoPartitionsWhileItsPollWaits() throws Exception {
     CompletableFuture<Void> otherReads = new CompletableFuture<>();
     for (int i = 0; i < 4; i++) {

@@ -11,6 +11,7 @@ import dev.ritsem.wire.schema.SchemaType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,7 @@ class LongStringsTest {
           event | {'id':'i','source':'s','specversion':'1.0','type':'t','partitionkey':'%s'}
           rest  | %s
           """)
+  @Tag("pre-merge")
   void aLongKeyOrValueIsCopiedOnceAtMost(String parser, String form) throws Exception {
     byte[] body = body(form.replace("DEEP", "[".repeat(70) + "'%s'" + "]".repeat(70)), LONG);
 

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -479,6 +480,7 @@ class SchemaEncoderTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aValueWithTooManyElementsIsTooLargeAndNoMismatch() throws Exception {
     assumeTrue(UntrustedJson.VALUE_TOKENS_MAX < 700_000, "a larger heap has room for all values");
     assertThat(encodeZeros(1, 1_900_000).get(0).fault())

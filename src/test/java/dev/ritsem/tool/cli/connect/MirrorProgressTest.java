@@ -11,9 +11,11 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("pre-merge")
 class MirrorProgressTest {
   @Test
   void anOpenTransactionIsBehindAndADeletedCopyIsNamed(@TempDir Path home) throws Exception {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ class StartedNodesTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aStartingNodeIsAwaited() throws IOException {
     Path data = Files.createDirectories(here.resolve("data"));
     PidFile.writeStarting(data, 1, "node 2");

@@ -11,11 +11,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Large groups of members with long IDs and equal hashes. The timeouts catch products. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("pre-merge")
 class ExpensiveAssignmentsTest {
   @Test
   void theStepsOfBalancingDoNotDependOnMemberIds() {

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -186,6 +187,7 @@ class UniformAssignorTest {
 
   @Test
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void aPartitionIsNotOfferedToEachOfManyMembers() {
     TopicId topic = new TopicId(1, 1);
     List<MemberSubscription> members = new ArrayList<>();

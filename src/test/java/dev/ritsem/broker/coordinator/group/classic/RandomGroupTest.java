@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +35,7 @@ class RandomGroupTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void noPartitionIsReadByTwoMembersWithoutFaults() {
     Seeds.forEach(RandomGroupTest.class, 60, seed -> new Run(seed, false).run());
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The responses to members of the consumer protocol, case by case (KIP-848). */
@@ -321,6 +322,7 @@ class ConsumerGroupTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void subscriptionsTakeFromTheMemoryBudget() {
     String[] topics =
         IntStream.range(0, 350).mapToObj(i -> i + "t".repeat(30_000)).toArray(String[]::new);

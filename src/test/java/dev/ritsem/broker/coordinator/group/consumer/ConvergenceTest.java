@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -38,6 +39,7 @@ class ConvergenceTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aStableGroupAddsAMemberWithinThreeSeconds() {
     for (int phase = 0; phase < 20; phase++) {
       Group group = settled();
@@ -107,6 +109,7 @@ class ConvergenceTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void noPartitionHasTwoReadersAndAGroupBecomesStable() {
     Seeds.forEach(ConvergenceTest.class, 40, seed -> new Chaos(Seeds.random(seed)).run());
   }

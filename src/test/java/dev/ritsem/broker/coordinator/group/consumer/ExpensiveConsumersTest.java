@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +161,7 @@ class ExpensiveConsumersTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void aPatternsTopicsAreNotLookedUpForEachHeldHeartbeat() {
     assertThat(bytesToAdvance(ConsumerGroupDriver.MAX_SIZE)).isLessThan(bytesToAdvance(2) * 4 / 3);
   }

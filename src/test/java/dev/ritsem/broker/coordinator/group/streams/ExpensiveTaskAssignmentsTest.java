@@ -31,6 +31,7 @@ class ExpensiveTaskAssignmentsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void longProcessIdsAreNotComparedForEachTask() {
     assertAllAssigned(1, 2, List.of(), 200, LONG);
   }
@@ -42,6 +43,7 @@ class ExpensiveTaskAssignmentsTest {
 
   @Test
   @Timeout(value = 8, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Tag("pre-merge")
   void theLargestTopologyIsAssignedQuicklyToMembersOfOneRack() {
     assertAllAssigned(1_000, 2, List.of("rack"), 100, 40);
   }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -88,6 +89,7 @@ class StreamsConvergenceTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void noTaskHasTwoOwnersAndAGroupWithoutFaultsSettles() {
     Seeds.forEach(StreamsConvergenceTest.class, 40, seed -> new Chaos(Seeds.random(seed)).run());
   }

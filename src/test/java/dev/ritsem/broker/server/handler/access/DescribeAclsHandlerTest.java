@@ -19,6 +19,7 @@ import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeAclsResponseData.AclDescription;
 import org.apache.kafka.common.message.DescribeAclsResponseData.DescribeAclsResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -55,6 +56,7 @@ class DescribeAclsHandlerTest {
   /** In a hash table, they would take some minutes. */
   @Test
   @Timeout(60)
+  @Tag("pre-merge")
   void manyResourcesWithEqualHashesAreDescribed() {
     int batches = 6;
     for (int batch = 0; batch < batches; batch++) {

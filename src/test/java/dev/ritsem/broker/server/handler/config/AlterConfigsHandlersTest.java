@@ -42,6 +42,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -301,6 +302,7 @@ class AlterConfigsHandlersTest {
   /** In a hash table, they took minutes. */
   @Test
   @Timeout(20)
+  @Tag("pre-merge")
   void changesWithEqualHashesAreAnsweredQuickly() {
     // Each name lowers the hash of a change by as much as its value raises it.
     AlterConfigsResource[] resources =

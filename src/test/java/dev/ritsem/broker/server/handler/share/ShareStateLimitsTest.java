@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.ReadShareGroupStateResponseData.Partition
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData.WriteStateData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Without an authorizer, any client can send the requests for share state. */
@@ -66,6 +67,7 @@ class ShareStateLimitsTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void statesThatWaitForOthersAreChargedAndLimited() {
     long bytesMax = OperationLimit.WAITING_PARTS.bytes();
     ShareState large = state((int) (bytesMax / 1_000));

@@ -11,12 +11,14 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 class NodeStopTest {
   @Test
+  @Tag("pre-merge")
   void aNodeThatHangsIsWaitedForAloudAndCanBeEnded() throws Exception {
     Process hanging = new ProcessBuilder("sh", "-c", "trap '' TERM; echo ready; read end").start();
     try {

@@ -3,8 +3,10 @@ package dev.ritsem.multijvm.cluster;
 import dev.ritsem.multijvm.Deadline;
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
+import dev.ritsem.wire.record.RecordBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +37,23 @@ final class ReplicaFiles {
               () -> agree(nodes, directory),
               () -> sizes(nodes, directory));
     }
+  }
+
+  /** For each partition, the offset after the last record that any of the nodes has on its disk. */
+  static long[] furthestEnds(List<RealNode> nodes, String topic, int partitions)
+      throws IOException {
+    long[] ends = new long[partitions];
+    for (RealNode node : nodes) {
+      for (int p = 0; p < partitions; p++) {
+        ByteBuffer batches = ByteBuffer.wrap(bytes(node, topic + "-" + p));
+        for (int at = 0; RecordBatch.fits(batches, at); ) {
+          RecordBatch batch = RecordBatch.at(batches, at);
+          ends[p] = Math.max(ends[p], batch.nextOffset());
+          at += batch.sizeInBytes();
+        }
+      }
+    }
+    return ends;
   }
 
   private static boolean agree(List<RealNode> nodes, String directory) throws IOException {

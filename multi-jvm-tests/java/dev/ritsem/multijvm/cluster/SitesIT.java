@@ -68,12 +68,14 @@ class SitesIT {
   }
 
   @Test
-  void oneOfTwoSitesGoesOnWhenTheOperatorSaysSo() {
+  void oneOfTwoSitesGoesOnWhenTheOperatorSaysSo() throws IOException {
     startTwoSites();
     try (AuditedTopic topic = AuditedTopic.start(cluster, "audited", (short) 4, PER_SECOND)) {
-      cutOff(siteOfController());
+      List<Integer> lost = siteOfController();
+      cutOff(lost);
+      awaitMissingRack();
 
-      writeWithoutLostSite(topic);
+      writeWithoutLostSite(topic, endsIn(lost, topic));
 
       requireTwoRacksAndAudit(topic);
     }
@@ -81,17 +83,19 @@ class SitesIT {
 
   /** With min.insync.replicas alone, the north would acknowledge records that the south lacks. */
   @Test
-  void aSiteThatWasCutOffTakesOverWhenTheOtherOneIsDestroyed() {
+  void aSiteThatWasCutOffTakesOverWhenTheOtherOneIsDestroyed() throws IOException {
     startTwoSites();
     try (AuditedTopic topic = AuditedTopic.start(cluster, "audited", (short) 4, PER_SECOND)) {
       cutOff(SOUTH);
       awaitMissingRack();
 
       NORTH.stream().map(cluster::node).forEach(RealNode::kill);
+      long[] endsInNorth = endsIn(NORTH, topic);
       NORTH.stream().map(cluster::node).forEach(RealNode::loseDisk);
       cluster.network().heal();
       contact = SOUTH.get(0);
-      writeWithoutLostSite(topic);
+      awaitMissingRack();
+      writeWithoutLostSite(topic, endsInNorth);
 
       requireTwoRacksAndAudit(topic);
     }
@@ -165,11 +169,21 @@ class SitesIT {
             cluster::logTails);
   }
 
-  private void writeWithoutLostSite(AuditedTopic topic) {
+  private long[] endsIn(List<Integer> site, AuditedTopic topic) throws IOException {
+    return ReplicaFiles.furthestEnds(
+        site.stream().map(cluster::node).toList(), topic.name(), AuditedTopic.PARTITIONS);
+  }
+
+  /**
+   * A new leader may still acknowledge a retried batch, but only one that the lost site has too.
+   */
+  private void writeWithoutLostSite(AuditedTopic topic, long[] endsInLostSite) {
     topic.awaitQuiet();
-    long acknowledged = topic.load().acknowledged();
-    awaitMissingRack();
-    assertThat(topic.load().acknowledged()).as("acknowledged in one rack").isEqualTo(acknowledged);
+    for (int partition = 0; partition < endsInLostSite.length; partition++) {
+      assertThat(topic.load().newestOffset(partition))
+          .as("the last acknowledged offset of partition %d, which both sites must have", partition)
+          .isLessThan(endsInLostSite[partition]);
+    }
 
     follow("### Write without the lost site");
     topic.awaitFlow();

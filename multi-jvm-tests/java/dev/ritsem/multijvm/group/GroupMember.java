@@ -3,6 +3,7 @@ package dev.ritsem.multijvm.group;
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Reachable;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,13 +129,19 @@ final class GroupMember implements AutoCloseable {
 
   /** Simulates the end of its process, without a LeaveGroup request. */
   void crash() {
-    end(GroupMembershipOperation.REMAIN_IN_GROUP);
+    end = GroupMembershipOperation.REMAIN_IN_GROUP;
+    // It may be waiting for a node that is paused.
+    consumer.wakeup();
+    awaitEnd();
   }
 
   /** It leaves the group, unless it is static, as a client does that is closed. */
   @Override
   public void close() {
-    end(GroupMembershipOperation.DEFAULT);
+    if (end == null) {
+      beginToLeave();
+    }
+    awaitEnd();
   }
 
   /** Begins to leave; {@link #close} waits for it. */
@@ -141,17 +149,14 @@ final class GroupMember implements AutoCloseable {
     end = GroupMembershipOperation.DEFAULT;
   }
 
-  private void end(GroupMembershipOperation how) {
-    if (end == null) {
-      end = how;
-    }
+  private void awaitEnd() {
     try {
       thread.join(END_LIMIT.toMillis() + COMMIT_LIMIT.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     if (thread.isAlive()) {
-      throw new AssertionError(name + " does not end");
+      throw new AssertionError(name + " does not end: " + Arrays.toString(thread.getStackTrace()));
     }
   }
 
@@ -167,6 +172,8 @@ final class GroupMember implements AutoCloseable {
           process(records);
         }
       }
+    } catch (WakeupException crashed) {
+      // Only crash() wakes it up.
     } catch (RuntimeException e) {
       failure = e;
     } finally {
@@ -228,6 +235,9 @@ final class GroupMember implements AutoCloseable {
 
     /** The start offset may not be lower than a commit that was acknowledged before its fetch. */
     private void checkStart(TopicPartition partition, long least) {
+      if (end != null) {
+        return;
+      }
       try {
         ledger.told(name, partition, consumer.position(partition, COMMIT_LIMIT), least);
       } catch (KafkaException e) {

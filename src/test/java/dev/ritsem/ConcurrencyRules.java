@@ -20,10 +20,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 
 /** The places that may create threads and use locks. See docs/internals/threads.md. */
-@Tag("pre-merge")
 class ConcurrencyRules {
   private static final Path SOURCES = Path.of("src/main/java/dev/ritsem");
 

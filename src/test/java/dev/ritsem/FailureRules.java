@@ -12,10 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 
 /** No failure within a node ends something unnoticed. See docs/internals/supervision.md. */
-@Tag("pre-merge")
 class FailureRules {
   private static final List<String> OUTSIDE_OF_NODES = List.of("tool.cli.", "client.", "testkit.");
 

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -38,7 +37,6 @@ class ErasurePropertyTest {
   private static final int KEYS = 5;
 
   @Test
-  @Tag("pre-merge")
   void erasedRecordsLeaveTheLogAndAllOthersStayReadable() {
     Seeds.forEach(getClass(), 60, seed -> new Run(Seeds.random(seed)).run());
   }

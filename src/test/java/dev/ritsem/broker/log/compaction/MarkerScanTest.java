@@ -69,6 +69,25 @@ class MarkerScanTest extends LogFixture {
     assertThat(abortedInSteps(0)).isEqualTo(all);
   }
 
+  @Test
+  void theSearchForALateMarkerNotesFewLaterTransactions() throws IOException {
+    log.appendAsLeader(TestBatches.transactional(100, 0, 0, NOW_MS, 1), 0);
+    for (int producer = 101; producer < 106; producer++) {
+      log.appendAsLeader(TestBatches.transactional(producer, 0, 0, NOW_MS, 1), 0);
+      log.appendAsLeader(TestBatches.marker(producer, ControlRecordType.ABORT, NOW_MS), 0);
+    }
+    log.appendAsLeader(TestBatches.marker(100, ControlRecordType.ABORT, NOW_MS), 0);
+    log.advanceHighWatermark(log.view().logEndOffset());
+    MarkerScan scan = new MarkerScan(log.published(), 0, ByteBuffer.allocate(4096), 2);
+
+    var _ = scan.run(4, Long.MAX_VALUE);
+
+    assertThat(scan.takeAborted(Long.MAX_VALUE))
+        .map(AbortedTransaction::producerId)
+        .containsExactly(PRODUCER, 101L, 100L);
+    scan.close();
+  }
+
   private List<List<AbortedTransaction>> abortedInSteps(int abortedMax) throws IOException {
     MarkerScan scan = new MarkerScan(log.published(), 0, ByteBuffer.allocate(4096), abortedMax);
     List<List<AbortedTransaction>> steps = new ArrayList<>();

@@ -209,4 +209,25 @@ class LeaderRoleIsrTest extends LeaderFixture {
     assertThat(proposal.isr()).extracting(IsrMember::id).containsExactly(isr);
     return proposal;
   }
+
+  @Test
+  void anAppendWaitsForACandidateOnlyWhileItKeepsUp() {
+    LeaderRole leading = leading(SELF);
+    leading.append(Batches.leaderOnly("a"), AppendOutcomes.immediate());
+    followerFetched(leading, SECOND, 0);
+    leading.append(Batches.leaderOnly("b"), AppendOutcomes.immediate());
+    followerFetched(leading, SECOND, 1);
+    leading.append(Batches.allReplicas("c"), answers);
+    assertThat(answers.isEmpty()).isTrue();
+    owner.takeViewChange();
+
+    clock.advanceMs(1_000);
+    leading.checkFollowers();
+    assertThat(answers.isEmpty()).isTrue();
+
+    clock.advanceMs(1);
+    leading.checkFollowers();
+    assertThat(answers.next().isStored()).isTrue();
+    assertThat(owner.takeViewChange()).isTrue();
+  }
 }

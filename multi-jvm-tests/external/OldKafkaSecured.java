@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -14,6 +16,7 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.auth.SaslExtensionsCallback;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
+import org.apache.kafka.common.security.scram.ScramExtensionsCallback;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -40,8 +43,11 @@ final class OldKafkaSecured {
       config.put("sasl.mechanism", login[0]);
       config.put("sasl.jaas.config", login[1]);
       config.put("sasl.kerberos.service.name", "kafka");
+      if (!login[0].equals("GSSAPI")) {
+        config.put("sasl.client.callback.handler.class", GivenLogin.class);
+      }
       if (login[0].equals("OAUTHBEARER")) {
-        config.put("sasl.login.callback.handler.class", GivenToken.class);
+        config.put("sasl.login.callback.handler.class", GivenLogin.class);
       }
       exchange(config, "old-" + i);
       System.out.println(login[0]);
@@ -67,25 +73,38 @@ final class OldKafkaSecured {
     throw new IllegalStateException("no record in " + topic);
   }
 
-  /** Logs in with the token among the options of the login. */
-  public static final class GivenToken implements AuthenticateCallbackHandler {
-    private String token;
+  /**
+   * Supplies the options of the login. The client's own handlers call Subject.getSubject, which
+   * fails from Java 24 on.
+   */
+  public static final class GivenLogin implements AuthenticateCallbackHandler {
+    private Map<String, ?> options;
 
     @Override
     public void configure(
         Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> jaas) {
-      token = (String) jaas.get(0).getOptions().get("token");
+      options = jaas.get(0).getOptions();
     }
 
     @Override
     public void handle(Callback[] callbacks) {
       for (Callback callback : callbacks) {
-        if (callback instanceof OAuthBearerTokenCallback) {
-          ((OAuthBearerTokenCallback) callback).token(new Token(token, System.currentTimeMillis()));
-        } else if (!(callback instanceof SaslExtensionsCallback)) {
-          throw new IllegalStateException("unexpected " + callback);
+        switch (callback) {
+          case NameCallback name -> name.setName(option("username"));
+          case PasswordCallback password -> password.setPassword(option("password").toCharArray());
+          case ScramExtensionsCallback scram ->
+              scram.extensions(
+                  options.containsKey("tokenauth") ? Map.of("tokenauth", "true") : Map.of());
+          case OAuthBearerTokenCallback oauth ->
+              oauth.token(new Token(option("token"), System.currentTimeMillis()));
+          case SaslExtensionsCallback _ -> {}
+          default -> throw new IllegalStateException("unexpected " + callback);
         }
       }
+    }
+
+    private String option(String name) {
+      return (String) options.get(name);
     }
 
     @Override

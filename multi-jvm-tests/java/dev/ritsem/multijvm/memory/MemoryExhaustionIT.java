@@ -84,10 +84,8 @@ class MemoryExhaustionIT {
         Deadline.in(UNTIL_FULL)
             .await("the budget is used up", victim::hasReachedALimit, siege::toString);
       }
-      if (flood.stepsMin() > 1) {
-        Deadline.in(Duration.ofMinutes(5))
-            .await("it was repeated", () -> siege.steps() >= flood.stepsMin(), siege::toString);
-      }
+      Deadline.in(Duration.ofMinutes(5))
+          .await("it was repeated", () -> siege.steps() >= flood.stepsMin(), siege::toString);
       Stopwatch.start().holdUntil(flood.fills() ? AT_THE_LIMIT : WITHOUT_A_LIMIT);
       check(siege, flood);
     }

@@ -46,8 +46,11 @@ export function SchemaPage({ name }) {
       <${Action} name="register-schema" label="Register a version" dialog=${Register} subject=${name} />
       <${Action} name="delete-schemas" label="Delete" danger dialog=${Delete} subject=${name} versions=${versions} /></div></div>
     <${Compatibility} subject=${name} />
-    ${versions.length > 1 && html`<div class="versions"><${Field} label="Version" value=${from} set=${value => change('from', value)} options=${versions} />
-      <${Field} label="compared with" value=${to} set=${value => change('to', value)} options=${versions} /></div>`}
+    ${
+      versions.length > 1 &&
+      html`<div class="versions"><${Field} label="Version" value=${from} set=${value => change('from', value)} options=${versions} />
+      <${Field} label="compared with" value=${to} set=${value => change('to', value)} options=${versions} /></div>`
+    }
     <${Comparison} subject=${name} from=${from} to=${to} /><//>`;
 }
 

@@ -235,7 +235,7 @@ final class GroupMember implements AutoCloseable {
 
     /** The start offset may not be lower than a commit that was acknowledged before its fetch. */
     private void checkStart(TopicPartition partition, long least) {
-      if (end != null) {
+      if (end == GroupMembershipOperation.REMAIN_IN_GROUP) {
         return;
       }
       try {

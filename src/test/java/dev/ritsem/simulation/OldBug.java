@@ -347,8 +347,8 @@ enum OldBug {
       "LogStartMovesForAReason|the consumer is at",
       new SourceEdit(
           "broker.log.LogTruncation",
-          "restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, all);",
-          "truncate(log.logStartOffset(), log.config().isTiered() ? Math.min(log.logStartOffset(), offset) : offset, () -> empty(offset, all));"),
+          "restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, removed);",
+          "truncate(log.logStartOffset(), log.config().isTiered() ? Math.min(log.logStartOffset(), offset) : offset, () -> empty(offset, removed));"),
       new SourceEdit("broker.tier.RemoteSegments", "|| hasUsefulPrefix(one, log)", ""),
       Edits.DELETED_WITHOUT_VERIFIED_COPY,
       Edits.GAP_TAKEN_FOR_DELETED),

@@ -68,9 +68,10 @@ final class LogTruncation {
   }
 
   /** See {@link Log#truncateTo}, {@link Log#setAsideFrom} and {@link Log#replaceFrom}. */
-  void to(long offset, Removed removed) {
+  void to(long offset, Removed requested) {
     long logEndOffset = log.published().logEndOffset();
-    boolean isShort = log.integrity().isShort();
+    // The high watermark of a short log may be too low.
+    Removed removed = log.integrity().isShort() ? Removed.KEPT : requested;
     if (offset >= logEndOffset) {
       // The next leader may not know an epoch that began here and got no records.
       log.writeEpochs(epochs.epochs().truncatedTo(logEndOffset));
@@ -79,11 +80,11 @@ final class LogTruncation {
     } else if (offset < chain.firstBase()) {
       // The remote segments may be of the abandoned history, and the producer state at the offset
       // is unknown. So a tiered log starts over as a new replica.
-      Removed all = isShort && removed == Removed.SPARE ? Removed.KEPT : removed;
-      restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, all);
+
+      restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, removed);
     } else {
       log.integrity().truncatingFrom(offset);
-      truncate(offset, log.logStartOffset(), () -> cut(offset, isShort ? Removed.KEPT : removed));
+      truncate(offset, log.logStartOffset(), () -> cut(offset, removed));
     }
   }
 

@@ -7,6 +7,7 @@ import dev.ritsem.base.OffsetRange;
 import dev.ritsem.broker.log.compaction.CleanerLimits;
 import dev.ritsem.broker.log.compaction.LogCompaction;
 import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.log.damage.SetAsideRecords;
 import dev.ritsem.broker.log.disk.BrokenLogException;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.manifest.OpenState;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -280,6 +282,23 @@ class LogTruncationTest extends LogFixture {
 
     assertThat(log.view().logEndOffset()).isEqualTo(end);
     assertThat(log.view().sizeInBytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+  void aShortLogKeepsWhateverATruncationRemoves(long offset, boolean isReplaced)
+      throws IOException {
+    log.truncateFullyAndStartAt(2);
+    produce(0);
+    produce(1);
+    log.integrity().doubtEnd();
+
+    LongConsumer removal = isReplaced ? log::replaceFrom : log::truncateTo;
+    removal.accept(offset);
+
+    List<Path> directories = log.integrity().takeAsideDirectories();
+    assertThat(directories).hasSize(1);
+    assertThat(SetAsideRecords.isSpare(disk, directories.getFirst())).isFalse();
   }
 
   @Test

@@ -48,9 +48,11 @@ class StrayPartitionsTest {
     strays.removeExpired(-1);
     strays.removeExpired(retentionMs + 1);
     assertThat(disk.filesBelow(stray)).isNotEmpty();
+    assertThat(strays.isEmpty()).isFalse();
 
     strays.removeExpired(retentionMs);
     assertThat(disk.exists(stray)).isFalse();
+    assertThat(strays.isEmpty()).isTrue();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.broker.log.LogFixture;
+import dev.ritsem.broker.log.RemoteStarts;
 import dev.ritsem.broker.log.TestBatches;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.disk.LogFileNames;
@@ -11,6 +12,7 @@ import dev.ritsem.broker.log.manifest.OpenState;
 import dev.ritsem.wire.record.ControlRecordType;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,18 @@ class AbandonedReplayTest extends LogFixture {
     givesUp(() -> open(state));
 
     reopensIntact(state);
+  }
+
+  @Test
+  void aRestartFromRemoteStorageWaitsForItsTurnBeforeItRemovesAnything() throws IOException {
+    ByteBuffer producers =
+        ByteBuffer.wrap(
+            disk.content(LogFileNames.file(DIRECTORY, END, LogFileNames.PRODUCER_SNAPSHOT)));
+
+    givesUp(() -> log.truncateFullyAndStartAt(RemoteStarts.of(0, END, producers)));
+
+    log.abandon();
+    reopensIntact(new OpenState(false, log.recoveryPoint(), 0, END));
   }
 
   private void givesUp(Runnable work) throws IOException {

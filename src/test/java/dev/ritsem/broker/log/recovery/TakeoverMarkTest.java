@@ -201,6 +201,52 @@ class TakeoverMarkTest extends LogFixture {
     assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(".kept"));
   }
 
+  @Test
+  void theTornEndOfASegmentLeavesItsFile() throws IOException {
+    writeAsKafka(0, 10, 20);
+    Path file = LogFileNames.file(DIRECTORY, 10, LogFileNames.LOG);
+    byte[] intact = disk.content(file);
+    tear(10);
+
+    log = open(OpenState.UNKNOWN);
+
+    assertThat(disk.content(file)).isEqualTo(intact);
+  }
+
+  @Test
+  void aDoubtfulGapGetsASegmentOfItsOwn() {
+    writeAsKafka(0, 10);
+    stopCompacting();
+
+    log = open(OpenState.UNKNOWN);
+
+    assertThat(disk.files()).contains(LogFileNames.file(DIRECTORY, 1, LogFileNames.LOG));
+  }
+
+  @Test
+  void theMarkExcusesTheLastGapOfKafkaAfterTheJournalIsLost() {
+    writeAsKafka(0, 10);
+    open(OpenState.UNKNOWN).close();
+
+    log = open(new OpenState(true, 11, 0, 11).with(LogManifest.lost(0), 0));
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void theMarkDoesNotExcuseASegmentThatWasFoundMissingBeforeTheJournalWasLost() {
+    writeAsKafka(0, 10, 20);
+    log = open(OpenState.UNKNOWN);
+    log.close();
+    disk.lose(LogFileNames.file(DIRECTORY, 10, LogFileNames.LOG));
+    OpenState closed = new OpenState(true, 21, 0, 21);
+    open(closed.with(log.integrity().manifest(), 0)).close();
+
+    log = open(closed.with(LogManifest.lost(0), 0));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(10, 20));
+  }
+
   private void stopCompacting() {
     config = config.with(TopicSettings.CLEANUP_POLICY, List.of("delete"));
   }

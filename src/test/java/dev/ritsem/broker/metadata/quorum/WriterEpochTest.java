@@ -312,6 +312,17 @@ class WriterEpochTest {
   }
 
   @Test
+  void aCatchUpIsNotRequestedAgainBeforeItsRetryIsDue() {
+    settle(0);
+    respond(3, false, 0, 2, 0, 0);
+    sent.clear();
+
+    writerEpoch.tick(1);
+
+    assertThat(sent).noneMatch(CatchUpRequest.class::isInstance);
+  }
+
+  @Test
   void theOnlyVoterHasNoSourceToCatchUpFrom() {
     writerEpoch = writerEpoch(IDS.subList(0, 1), List.of());
 

@@ -243,6 +243,15 @@ class ContentDifferenceTest {
   }
 
   @Test
+  void theSizeEstimateCoversADeletion() {
+    PartitionRecovery deleted =
+        new PartitionRecovery(
+            List.of(), 0, false, List.of(), 0, 0, null, null, PartitionDeletion.SETTLED);
+
+    assertThat(deleted.storedBytesMax()).isGreaterThan(PartitionRecovery.NONE.storedBytesMax());
+  }
+
+  @Test
   void theSizeEstimateCoversEachDeviatingDigest() {
     ContentDifference difference =
         new ContentDifference(OFFSETS, Collections.nCopies(100, -1L), ids(0), true);

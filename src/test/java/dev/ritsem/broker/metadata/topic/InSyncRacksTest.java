@@ -263,6 +263,18 @@ class InSyncRacksTest {
   }
 
   @Test
+  void aMoveFromOneRackToAnotherThatBeganBeforeTheDefaultEnds() {
+    cluster.assigned("a", 0, 1);
+    reassign(List.of(2, 3));
+    cluster.brokerValues.put(MIN_RACKS, "2");
+
+    cluster.joins("a", 2);
+    cluster.joins("a", 3);
+
+    assertThat(cluster.compareIsr("a").replicas()).map(BrokerId::value).containsExactly(2, 3);
+  }
+
+  @Test
   void aCancellationKeepsTheOnlyCopyInASecondRack() {
     create(0, 1, 2);
     reassign(List.of(0, 1, 3));

@@ -21,6 +21,7 @@ import dev.ritsem.broker.metadata.quota.QuotaKey;
 import dev.ritsem.broker.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.broker.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.broker.metadata.topic.TopicRequest.DeleteTopics;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -120,6 +121,16 @@ class TopicDeletionTest {
         .containsExactly(
             tuple(a.id(), "The provided topic name maps to an ID that was already supplied."));
     assertThat(TopicsImage.of(cluster.image).find("a")).isNotNull();
+  }
+
+  @Test
+  void rejectsARequestWithTooManyTopics() {
+    TopicRef[] topics = Collections.nCopies(50_001, TopicRef.named("a")).toArray(TopicRef[]::new);
+
+    assertThatThrownBy(() -> delete(topics))
+        .isInstanceOfSatisfying(
+            WireException.class,
+            refusal -> assertThat(refusal.error()).isEqualTo(ErrorCode.POLICY_VIOLATION));
   }
 
   @Test

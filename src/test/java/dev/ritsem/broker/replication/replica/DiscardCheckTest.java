@@ -2,6 +2,7 @@ package dev.ritsem.broker.replication.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.base.BrokerId;
 import dev.ritsem.base.OffsetRange;
 import dev.ritsem.base.TopicId;
 import dev.ritsem.base.TopicIdPartition;
@@ -11,6 +12,8 @@ import dev.ritsem.broker.log.TestBatches;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
+import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.wire.record.RecordBatch;
 import java.io.IOException;
@@ -25,6 +28,9 @@ class DiscardCheckTest {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);
   private static final Path DIRECTORY = Path.of("/data/topic-0");
   private static final OffsetRange GIVEN_UP = new OffsetRange(1, 3);
+  private static final BrokerId FOLLOWER = new BrokerId(2);
+  private static final FollowerFetchResponse UNVERIFIABLE =
+      new FollowerFetchResponse.Unverifiable(ID.topicId(), 0, 0);
 
   private final SimulatedDisk disk = new SimulatedDisk();
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
@@ -77,6 +83,38 @@ class DiscardCheckTest {
     runReads();
 
     assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void theCheckOfAFollowerEndsWhenItNoLongerHasToDiscardRecords() {
+    DiscardGate gate = new DiscardGate(peerReads);
+    assertThat(gate.allows(FOLLOWER, log, request(1, 3), UNVERIFIABLE)).isFalse();
+
+    assertThat(
+            gate.allows(
+                FOLLOWER,
+                log,
+                request(1, 1),
+                new FollowerFetchResponse.StreamEnded(ID.topicId(), 0, 0)))
+        .isTrue();
+    runReads();
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void aCheckOfOtherOffsetsReplacesThatOfTheFollower() {
+    DiscardGate gate = new DiscardGate(peerReads);
+    assertThat(gate.allows(FOLLOWER, log, request(0, 1), UNVERIFIABLE)).isFalse();
+
+    assertThat(gate.allows(FOLLOWER, log, request(2, 3), UNVERIFIABLE)).isFalse();
+    runReads();
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 3));
+  }
+
+  private static FollowerFetchRequest request(long highWatermark, long fetchOffset) {
+    return new FollowerFetchRequest(ID.topicId(), 0, 0, fetchOffset, 0, highWatermark, 100);
   }
 
   private void runReads() {

@@ -13,9 +13,13 @@ import dev.ritsem.broker.log.Log;
 import dev.ritsem.broker.log.RemoteStart;
 import dev.ritsem.broker.log.RemoteStarts;
 import dev.ritsem.broker.log.SimulatedDisk;
+import dev.ritsem.broker.log.TwinLogFixture;
 import dev.ritsem.broker.log.config.LogConfig;
 import dev.ritsem.broker.log.config.TopicSettings;
+import dev.ritsem.broker.log.damage.SetAsideRecords;
+import dev.ritsem.broker.log.disk.LogFileNames;
 import dev.ritsem.broker.log.manifest.OpenState;
+import dev.ritsem.broker.log.repair.LogVerification;
 import dev.ritsem.broker.metadata.topic.LogReport;
 import dev.ritsem.broker.replication.fetch.FollowerFetchRequest;
 import dev.ritsem.broker.replication.fetch.FollowerFetchResponse;
@@ -37,9 +41,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a follower in leader epoch 3 does with each kind of response. */
 class FollowerResponsesTest {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);
+  private static final Path DIRECTORY = Path.of("/data/topic-0");
   private static final int EPOCH = 3;
 
-  private final Log log = open(OpenState.UNKNOWN);
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final Log log = open(disk, OpenState.UNKNOWN);
   private final RecordingOwner owner = new RecordingOwner();
   private final FollowerLink link = new FollowerLink();
   private FollowerRole following = follow(log);
@@ -309,6 +315,97 @@ class FollowerResponsesTest {
     assertThat(log.copyMark().exists()).isEqualTo(isCopy);
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, true", "true, false"})
+  void withoutMemoryOrDiskSpaceOnlyTheOffsetsAreFollowed(boolean hasMemory, boolean hasRoom) {
+    log.appendAsLeader(Batches.of("a"), EPOCH);
+    Log leaders = open(OpenState.UNKNOWN);
+    leaders.appendAsLeader(Batches.of("a"), EPOCH);
+    leaders.appendAsLeader(Batches.of("b"), EPOCH);
+    RecordsSlice second = leaders.view().read(1, 1, true, 2).records();
+    owner.setHasMemory(hasMemory);
+    owner.setHasRoom(hasRoom);
+
+    respond(new FollowerFetchResponse.Records(ID.topicId(), 0, EPOCH, 1, 1, 2, second));
+
+    assertThat(log.view().logEndOffset()).isOne();
+    assertThat(log.view().logStartOffset()).isOne();
+    assertThat(link.take()).isNull();
+    assertThat(owner.wakeUps()).hasSize(1);
+  }
+
+  @Test
+  void aResponseWithoutRecordsNeedsNeitherMemoryNorDiskSpace() {
+    owner.setHasMemory(false);
+    owner.setHasRoom(false);
+
+    respond(progress(0));
+
+    assertThat(owner.wakeUps()).as("pauses").isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "3, false"})
+  void unverifiableRecordsAreSpareUnlessAnUncleanLeaderMayLackThem(
+      int uncleanEpoch, boolean isSpare) throws IOException {
+    commit(0);
+    log.appendAsLeader(Batches.of("uncommitted"), 0);
+    following.assigned(uncleanEpoch, null);
+
+    respond(new FollowerFetchResponse.Unverifiable(ID.topicId(), 0, EPOCH));
+    truncate();
+
+    assertThat(setAsideAsSpare()).isEqualTo(isSpare);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "3, false"})
+  void recordsOfCompactedEpochsAreSpareUnlessAnUncleanLeaderMayLackThem(
+      int uncleanEpoch, boolean isSpare) throws IOException {
+    following.reconfigure(log.config().with(TopicSettings.CLEANUP_POLICY, List.of("compact")));
+    commit(0, 1);
+    following.assigned(uncleanEpoch, null);
+
+    respond(diverging(0, 2));
+    truncate();
+
+    assertThat(setAsideAsSpare()).isEqualTo(isSpare);
+  }
+
+  @Test
+  void aDoubtfulLogGivesUpDamagedRecordsAtWhichItDiverges() throws IOException {
+    commit(1);
+    log.roll();
+    commit(1);
+    log.roll();
+    disk.corrupt(LogFileNames.file(DIRECTORY, 1, LogFileNames.LOG), RecordBatch.HEADER_BYTES);
+    TwinLogFixture.run(LogVerification.of(log, /* suspectOnly= */ false));
+    log.integrity().doubtEnd();
+
+    respond(diverging(1, 1));
+    truncate();
+
+    assertThat(log.view().logEndOffset()).isOne();
+    assertThat(setAsideAsSpare()).isFalse();
+  }
+
+  @Test
+  void aLogThatEndsAtTheRemoteRecordsDoesNotReleaseItsOwnBeforeTheRestart() {
+    log.appendAsLeader(Batches.of("a"), 1);
+    log.flush();
+
+    respond(restart(RemoteStarts.of(0, 1)));
+    truncate();
+
+    assertThat(link.take()).extracting(FollowerFetchRequest::fetchOffset).isEqualTo(1L);
+  }
+
+  private boolean setAsideAsSpare() throws IOException {
+    List<Path> directories = log.integrity().takeAsideDirectories();
+    assertThat(directories).hasSize(1);
+    return SetAsideRecords.isSpare(disk, directories.getFirst());
+  }
+
   /** Appends and commits one record in each of these leader epochs. */
   private void commit(int... epochs) {
     for (int epoch : epochs) {
@@ -365,8 +462,11 @@ class FollowerResponsesTest {
   }
 
   private static Log open(OpenState state) {
+    return open(new SimulatedDisk(), state);
+  }
+
+  private static Log open(SimulatedDisk disk, OpenState state) {
     ManualClock clock = new ManualClock(1_700_000_000_000L);
-    return Log.open(
-        new SimulatedDisk(), Path.of("/data/topic-0"), ID, LogConfig.defaults(), clock, state);
+    return Log.open(disk, DIRECTORY, ID, LogConfig.defaults(), clock, state);
   }
 }

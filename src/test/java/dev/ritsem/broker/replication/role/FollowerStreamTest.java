@@ -1,6 +1,7 @@
 package dev.ritsem.broker.replication.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.base.LeaderEpoch;
 import dev.ritsem.base.TopicId;
@@ -62,6 +63,18 @@ class FollowerStreamTest {
   }
 
   @Test
+  void aConfirmationHasTheEpochOfTheLastFlushedRecord() {
+    role.reconfigure(LogConfig.defaults().with(TopicSettings.FLUSH_MESSAGES, 1L));
+    leader.appendAsLeader(Batches.of("a"), EPOCH.value() - 1);
+    role.responded(LeaderResponse.to(fetch, leader.view(), MUCH));
+    follower.flush();
+
+    role.responded(appendAndStream());
+
+    assertThat(take().lastFetchedEpoch()).isEqualTo(EPOCH.value() - 1);
+  }
+
+  @Test
   void recordsThatLeaveAGapAreNotAppended() {
     openStream();
     link.take();
@@ -117,6 +130,61 @@ class FollowerStreamTest {
     assertThat(LeaderResponse.to(fetch, leader.view(), 1).endsFetch()).isTrue();
     assertThat(LeaderResponse.inStream(fetch, leader.view(), 1, MUCH))
         .isInstanceOf(FollowerFetchResponse.StreamEnded.class);
+  }
+
+  @Test
+  void aResponseWithoutRecordsBringsTheHighWatermarkAndKeepsTheStream() {
+    openStream();
+    link.take();
+    leader.advanceHighWatermark(1);
+
+    role.responded(LeaderResponse.inStream(fetch, leader.view(), 1, MUCH));
+
+    assertThat(follower.view().highWatermark()).isOne();
+    assertThat(role.awaits(fetch)).isTrue();
+  }
+
+  @Test
+  void aLeaderWithoutBytesToSpareKeepsTheStream() {
+    append();
+
+    assertThat(LeaderResponse.inStream(fetch, leader.view(), 0, 0))
+        .isInstanceOf(FollowerFetchResponse.Records.class);
+  }
+
+  @Test
+  void aPauseEndsTheStream() {
+    openStream();
+    link.take();
+    owner.setHasRoom(false);
+
+    role.responded(appendAndStream());
+
+    assertThat(role.awaits(fetch)).isFalse();
+  }
+
+  @Test
+  void aFaultEndsTheStream() {
+    openStream();
+    link.take();
+    follower.close();
+
+    assertThatThrownBy(() -> role.responded(appendAndStream()))
+        .hasMessageContaining("cannot be applied");
+    assertThat(role.awaits(fetch)).isFalse();
+  }
+
+  @Test
+  void aTruncationEndsTheStream() {
+    follower.appendAsLeader(Batches.of("a"), EPOCH.value());
+    follower.appendAsLeader(Batches.of("of an epoch that never was"), EPOCH.value() + 1);
+    follower.integrity().doubtEnd();
+    append();
+
+    role.responded(LeaderResponse.to(fetch, leader.view(), MUCH));
+
+    assertThat(owner.takeTruncation()).isNotNull();
+    assertThat(role.awaits(fetch)).isFalse();
   }
 
   private FollowerFetchRequest connect() {

@@ -20,6 +20,8 @@ public final class RecordingOwner implements ReplicaRole.Owner {
   private boolean replaced;
   private boolean viewChanged;
   private boolean watches;
+  private boolean hasMemory = true;
+  private boolean hasRoom = true;
   private final List<Long> wakeUps = new ArrayList<>();
 
   @Override
@@ -107,11 +109,19 @@ public final class RecordingOwner implements ReplicaRole.Owner {
 
   @Override
   public boolean hasMemoryFor(FollowerFetchResponse.Records response) {
-    return true;
+    return hasMemory;
+  }
+
+  void setHasMemory(boolean has) {
+    hasMemory = has;
   }
 
   @Override
   public boolean takesCopies(int bytes) {
-    return true;
+    return hasRoom;
+  }
+
+  void setHasRoom(boolean has) {
+    hasRoom = has;
   }
 }

@@ -71,6 +71,9 @@ public final class LogFileNames {
 
   /** The offset in the name of a file with that suffix; empty if it is not named so. */
   public static OptionalLong offset(String name, String suffix) {
+    if (!name.endsWith(suffix)) {
+      return OptionalLong.empty();
+    }
     Matcher matcher = OF_SEGMENT.matcher(name);
     return matcher.matches() && matcher.group(2).equals(suffix)
         ? OptionalLong.of(Long.parseLong(matcher.group(1)))

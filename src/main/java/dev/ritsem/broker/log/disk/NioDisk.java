@@ -117,7 +117,10 @@ public enum NioDisk implements Disk {
 
   @Override
   public void createDirectories(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    // The JDK finds out that it exists by an exception, which takes longer than the system call.
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
+    }
   }
 
   @Override

@@ -33,8 +33,10 @@ public final class OldMessageFormats {
       return;
     }
     for (Disk.Entry segment : segmentsIn(disk, directory)) {
-      try (DiskFile file = disk.openForReading(segment.path())) {
-        refuse(file, baseOffsetOf(segment).orElseThrow());
+      if (segment.sizeInBytes() > 0) {
+        try (DiskFile file = disk.openForReading(segment.path())) {
+          refuse(file, baseOffsetOf(segment).orElseThrow());
+        }
       }
     }
   }

@@ -7,7 +7,6 @@ import dev.ritsem.broker.log.disk.Disk;
 import dev.ritsem.broker.log.index.IndexFile;
 import dev.ritsem.broker.log.manifest.StoredTopicId;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,9 +91,9 @@ public final class IndexChecksums {
   public static IndexChecksums read(Disk disk, Path directory) throws IOException {
     IndexChecksums checksums = new IndexChecksums(disk, directory.resolve(FILE_NAME));
     try {
-      checksums.lines = checksums.readLines();
-    } catch (NoSuchFileException e) {
-      LOG.debug("{} has no index checksums", directory);
+      if (disk.exists(checksums.file)) {
+        checksums.lines = checksums.readLines();
+      }
     } catch (CorruptFileException e) {
       // A power loss before the next flush may leave anything.
       LOG.info("{}; rebuilding the indexes", e.getMessage());

@@ -81,6 +81,9 @@ public final class MessageFormatCheck {
   }
 
   private Optional<OffsetRange> search(Disk.Entry segment) throws IOException {
+    if (segment.sizeInBytes() == 0) {
+      return Optional.empty();
+    }
     try (DiskFile file = disk.openForReading(segment.path())) {
       return scans
           .computeIfAbsent(segment.path(), path -> OldMessageFormats.scanOf(segment))

@@ -54,16 +54,19 @@ class UndeletedLeaderTest extends LeaderFixture {
 
   @Test
   void nothingIsAppendedWhileTheMarkerCannotBe() {
-    // The segment has room for the record, but not for the marker, which is larger.
-    log.reconfigure(config.with(TopicSettings.SEGMENT_BYTES, 2 * (int) log.view().sizeInBytes()));
     LeaderRole leading = leading(SELF);
+    int openBytes = (int) log.view().sizeInBytes();
+    log.appendAsLeader(Batches.of("a"), EPOCH.value());
+    // The segment has room for another such record, but not for the marker, which is larger.
+    log.reconfigure(
+        config.with(TopicSettings.SEGMENT_BYTES, 2 * (int) log.view().sizeInBytes() - openBytes));
     disk.refuseOpen(true);
     leading.continueAfter(ABORTS_ALL);
 
     leading.append(Batches.allReplicas("a"), answers);
 
     assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
-    assertThat(log.view().logEndOffset()).isOne();
+    assertThat(log.view().logEndOffset()).isEqualTo(2);
   }
 
   @Test

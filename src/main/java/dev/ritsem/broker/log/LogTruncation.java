@@ -80,7 +80,6 @@ final class LogTruncation {
     } else if (offset < chain.firstBase()) {
       // The remote segments may be of the abandoned history, and the producer state at the offset
       // is unknown. So a tiered log starts over as a new replica.
-
       restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, removed);
     } else {
       log.integrity().truncatingFrom(offset);

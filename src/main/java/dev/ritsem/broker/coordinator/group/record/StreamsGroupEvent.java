@@ -31,7 +31,7 @@ public sealed interface StreamsGroupEvent extends GroupEvent {
   /**
    * A member.
    *
-   * @param processId the application instance, which may have several members
+   * @param processId the application instance, which may have several members; empty if unknown
    * @param userEndpoint where the instance answers interactive queries; null without one
    * @param clientTags for the placement of standby tasks
    */

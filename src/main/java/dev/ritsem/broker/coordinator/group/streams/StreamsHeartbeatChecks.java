@@ -41,9 +41,7 @@ final class StreamsHeartbeatChecks {
     ModernHeartbeat.refuseIf(
         heartbeat.ownedTasks() == null || !heartbeat.ownedTasks().warmup().isEmpty(),
         "WarmupTasks must be empty when (re-)joining.");
-    ModernHeartbeat.refuseIf(
-        heartbeat.processId() == null || heartbeat.processId().isBlank(),
-        "ProcessId can't be empty.");
+
     StreamsTopology topology = heartbeat.topology();
     if (topology == null) {
       throw new WireException(

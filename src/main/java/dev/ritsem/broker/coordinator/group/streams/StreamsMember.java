@@ -59,8 +59,10 @@ public record StreamsMember(
     return metadata == null ? null : metadata.instanceId();
   }
 
+  /** A member that has named no process counts as a process of its own. */
   String processId() {
-    return requireMetadata().processId();
+    String named = requireMetadata().processId();
+    return named.isEmpty() ? id() : named;
   }
 
   @Override

@@ -162,7 +162,7 @@ public final class StreamsGroupHeartbeatHandler
         request.rackId(),
         request.rebalanceTimeoutMs(),
         topology(request.topology()),
-        processId(request),
+        request.processId(),
         endpoint == null ? null : new StreamsGroupEvent.Endpoint(endpoint.host(), endpoint.port()),
         tags == null ? null : pairs(tags),
         owned(request),
@@ -177,13 +177,6 @@ public final class StreamsGroupHeartbeatHandler
             refusal -> () -> refused(refusal),
             reply::sendLazily,
             reply));
-  }
-
-  /** Kafka lets a member join without one. It then counts as a process of its own. */
-  private static @Nullable String processId(StreamsGroupHeartbeatRequestData request) {
-    return request.processId() == null && request.memberEpoch() == 0
-        ? request.memberId()
-        : request.processId();
   }
 
   private static @Nullable StreamsTopology topology(@Nullable Topology topology) {

@@ -16,6 +16,7 @@ import dev.ritsem.broker.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.broker.coordinator.group.streams.StreamsGroupDriver.Beat;
 import dev.ritsem.broker.coordinator.group.streams.StreamsStatus.Code;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -194,6 +195,23 @@ class StreamsGroupChangesTest {
 
     assertThat(group.refusal(Beat.join("m", "m").running(null)))
         .isEqualTo(ErrorCode.INVALID_REQUEST);
+  }
+
+  @Test
+  void membersWithoutAProcessIdAreProcessesOfTheirOwn() {
+    StreamsGroupDriver copied = new StreamsGroupDriver(Map.of("streams.num.standby.replicas", "1"));
+    copied.topics(2);
+
+    copied.tell(Beat.join("a", "")).response();
+    copied.tell(Beat.join("b", "")).response();
+    copied.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+
+    assertThat(copied.describe().group().members())
+        .hasSize(2)
+        .allSatisfy(member -> {
+          assertThat(member.requireMetadata().processId()).isEmpty();
+          assertThat(member.target().standby()).isNotEmpty();
+        });
   }
 
   /** Forms a group of one member with all tasks, and returns its epoch. */

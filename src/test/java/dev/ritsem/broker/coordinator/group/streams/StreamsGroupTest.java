@@ -137,7 +137,6 @@ class StreamsGroupTest {
     for (Beat wrong :
         List.of(
             Beat.join("", "p"),
-            Beat.join("m", " "),
             Beat.join("m", "p").within(-1),
             Beat.join("m", "p").owning(null),
             Beat.join("m", "p").owning(ALL),

@@ -62,6 +62,7 @@ class ApacheKafkaDifferenceIT {
           .with("group.consumer.assignment.interval.ms", "0")
           .with("group.streams.assignment.interval.ms", "0")
           .with("group.streams.initial.rebalance.delay.ms", "0")
+          .with("offsets.retention.check.interval.ms", "86400000")
           .with("log.retention.ms", "-1")
           .with("log.segment.delete.delay.ms", "1000");
 

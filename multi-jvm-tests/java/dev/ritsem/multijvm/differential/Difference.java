@@ -40,7 +40,7 @@ record Difference(String api, String field, String kafka, String ritsem) {
       for (String name : names) {
         compare(
             api,
-            path.isEmpty() ? name : path + "." + name,
+            (path.isEmpty() ? name : path + "." + name) + qualifier(name, kafka, ritsem),
             kafka.path(name),
             ritsem.path(name),
             found);
@@ -58,6 +58,15 @@ record Difference(String api, String field, String kafka, String ritsem) {
     } else if (!kafka.equals(ritsem)) {
       found.add(new Difference(api, path, text(kafka), text(ritsem)));
     }
+  }
+
+  /** Aborted transactions matter only where there are records, so the two cases are two fields. */
+  private static String qualifier(String name, JsonNode kafka, JsonNode ritsem) {
+    return name.equals("abortedTransactions")
+            && kafka.path("records").isEmpty()
+            && ritsem.path("records").isEmpty()
+        ? "(without records)"
+        : "";
   }
 
   /** The elements of a list by their key; a repeated key gets a number. */

@@ -10,26 +10,11 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Plays scenarios at Apache Kafka and at Ritsem, step by step, and compares the answers. */
 final class Duel {
   private static final int TRIES = 12;
   private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
-
-  /** Errors of a server that is not ready yet; a client would retry. */
-  private static final Set<Short> PASSING =
-      Set.of(
-          Errors.UNKNOWN_TOPIC_OR_PARTITION.code(),
-          Errors.UNKNOWN_TOPIC_ID.code(),
-          Errors.LEADER_NOT_AVAILABLE.code(),
-          Errors.NOT_LEADER_OR_FOLLOWER.code(),
-          Errors.COORDINATOR_LOAD_IN_PROGRESS.code(),
-          Errors.COORDINATOR_NOT_AVAILABLE.code(),
-          Errors.NOT_COORDINATOR.code(),
-          // A coordinator may be busy; and Ritsem has the first batch of a new producer sent again.
-          Errors.NOT_ENOUGH_REPLICAS.code(),
-          Errors.CONCURRENT_TRANSACTIONS.code());
 
   private static final Set<ApiKeys> CHANGING_TOPICS =
       EnumSet.of(ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS, ApiKeys.CREATE_PARTITIONS);
@@ -158,19 +143,17 @@ final class Duel {
     List<Difference> differences = compare(step, names, left, leftAnswer, right, rightAnswer);
     for (int i = 1; i < TRIES && !unknown(differences).isEmpty(); i++) {
       boolean isReading = isReading(step);
-      boolean againLeft = isReading || isPassing(leftAnswer);
-      boolean againRight = isReading || isPassing(rightAnswer);
+      boolean againLeft = isReading || PassingErrors.areIn(leftAnswer);
+      boolean againRight = isReading || PassingErrors.areIn(rightAnswer);
       if (!againLeft && !againRight) {
         break;
       }
       LockSupport.parkNanos(PAUSE_NANOS * i);
       if (againLeft) {
-        left.send(step);
-        leftAnswer = left.receive(step);
+        leftAnswer = left.retry(step, leftAnswer);
       }
       if (againRight) {
-        right.send(step);
-        rightAnswer = right.receive(step);
+        rightAnswer = right.retry(step, rightAnswer);
       }
       differences = compare(step, names, left, leftAnswer, right, rightAnswer);
     }
@@ -193,18 +176,5 @@ final class Duel {
     JsonNode session = step.body().path("sessionId");
     return READING.contains(step.api())
         || (step.api() == ApiKeys.FETCH && (session.isMissingNode() || session.asInt(-1) == 0));
-  }
-
-  private static boolean isPassing(JsonNode answer) {
-    if (PASSING.contains(answer.path("errorCode").shortValue())
-        || PASSING.contains(answer.path("partitionErrorCode").shortValue())) {
-      return true;
-    }
-    for (JsonNode inner : answer) {
-      if (isPassing(inner)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

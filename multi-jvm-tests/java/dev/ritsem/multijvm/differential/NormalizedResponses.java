@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -41,7 +42,8 @@ final class NormalizedResponses {
           "lastCaughtUpTimestamp");
 
   /** How the names of all scenarios begin, so that one scenario can tell the others' apart. */
-  private static final Pattern SCENARIO_NAME = Pattern.compile("s[0-9]+[-._].*", Pattern.DOTALL);
+  private static final Pattern SCENARIO_NAME =
+      Pattern.compile("(?:User:)?(s[0-9]+[-._].*)", Pattern.DOTALL);
 
   private static final long CLOCK_RANGE_MS = Duration.ofDays(1).toMillis();
 
@@ -80,12 +82,15 @@ final class NormalizedResponses {
         && Math.abs(value.longValue() - System.currentTimeMillis()) < CLOCK_RANGE_MS;
   }
 
-  /** Whether the element is about a topic, group or transactional id of another scenario. */
+  /** Whether the element is about a topic, group, transactional id or user of another scenario. */
   private static boolean isForeign(JsonNode element, Names names) {
+    JsonNode acls = element.path("acls");
+    if (!acls.isEmpty() && acls.valueStream().allMatch(acl -> isForeign(acl, names))) {
+      return true;
+    }
     for (JsonNode value : element) {
-      if (value.isTextual()
-          && SCENARIO_NAME.matcher(value.textValue()).matches()
-          && !names.include(value.textValue())) {
+      Matcher name = SCENARIO_NAME.matcher(value.isTextual() ? value.textValue() : "");
+      if (name.matches() && !names.include(name.group(1))) {
         return true;
       }
     }

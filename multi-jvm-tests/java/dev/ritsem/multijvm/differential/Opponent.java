@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,21 @@ final class Opponent implements AutoCloseable {
 
   /** Sends the request and does not wait. */
   void send(Step step) throws IOException {
-    JsonNode resolved = memory.resolve(step.body());
+    send(step, memory.resolve(step.body()));
+  }
+
+  /** Sends a request again, as a client would after this answer, and returns the whole answer. */
+  JsonNode retry(Step step, JsonNode answer) throws IOException {
+    if (step.api() != ApiKeys.PRODUCE) {
+      send(step);
+      return receive(step);
+    }
+    ProduceRetry retry = new ProduceRetry(answer);
+    send(step, retry.request(memory.resolve(step.body())));
+    return retry.completedBy(receive(step));
+  }
+
+  private void send(Step step, JsonNode resolved) throws IOException {
     ApiMessage message = MessageJson.request(step.api(), step.version(), resolved);
     WireConnection open = connections.get(step.user());
     if (open == null) {

@@ -28,6 +28,9 @@ final class ServerMemory {
 
   private final Map<String, JsonNode> values = new HashMap<>();
 
+  /** The group or transactional ID of the last request. */
+  private String lastOwner = "";
+
   /** The request as this server is to get it. */
   JsonNode resolve(JsonNode node) {
     if (Reference.isReference(node)) {
@@ -48,11 +51,11 @@ final class ServerMemory {
 
   /** Remembers what later steps refer to. */
   void learn(JsonNode request, JsonNode answer) {
-    String owner = owner(request);
+    lastOwner = owner(request);
     for (String field : LEARNT) {
       JsonNode value = answer.path(field);
       if (!value.isNull() && !value.asText().isEmpty() && !value.asText().equals("-1")) {
-        values.put(Reference.key(field, owner), value);
+        values.put(Reference.key(field, lastOwner), value);
       }
     }
     learnTopicIds(answer);
@@ -82,31 +85,39 @@ final class ServerMemory {
 
   /** The answer with what this server made up replaced by names for it. */
   JsonNode generalise(JsonNode node) {
-    return generalise("", node);
+    return generalise("", node, lastOwner);
   }
 
-  private JsonNode generalise(String field, JsonNode node) {
+  private JsonNode generalise(String field, JsonNode node, String owner) {
     if (node.isArray()) {
       ArrayNode copy = JsonNodeFactory.instance.arrayNode();
-      node.forEach(element -> copy.add(generalise(field, element)));
+      node.forEach(element -> copy.add(generalise(field, element, owner)));
       return copy;
     }
     if (node.isObject()) {
       ObjectNode copy = JsonNodeFactory.instance.objectNode();
+      String inner = owner(node).isEmpty() ? owner : owner(node);
       node.properties()
-          .forEach(each -> copy.set(each.getKey(), generalise(each.getKey(), each.getValue())));
+          .forEach(
+              each -> copy.set(each.getKey(), generalise(each.getKey(), each.getValue(), inner)));
       return copy;
     }
     if (node.isBinary() && field.equals("records")) {
       return generalise(
           "",
           RecordsText.describe(
-              ((com.fasterxml.jackson.databind.node.BinaryNode) node).binaryValue()));
+              ((com.fasterxml.jackson.databind.node.BinaryNode) node).binaryValue()),
+          owner);
     }
     if (node.isTextual()) {
       return new TextNode(named(node.textValue()));
     }
     if (MADE_UP.contains(field)) {
+      // Two groups may have the same epoch by chance.
+      String own = Reference.key(field, owner);
+      if (values.containsKey(own) && values.get(own).asText().equals(node.asText())) {
+        return new TextNode(own);
+      }
       for (Map.Entry<String, JsonNode> known : values.entrySet()) {
         if (known.getKey().startsWith(field) && known.getValue().asText().equals(node.asText())) {
           return new TextNode(known.getKey());

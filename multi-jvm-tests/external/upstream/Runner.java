@@ -53,6 +53,7 @@ public final class Runner implements TestExecutionListener {
   private static volatile String currentClass = "";
 
   private final Path directory;
+  private final MachineShare share;
   private final Thread tests = Thread.currentThread();
   private final ByteArrayOutputStream output =
       new ByteArrayOutputStream() {
@@ -65,9 +66,11 @@ public final class Runner implements TestExecutionListener {
   private volatile TestIdentifier current;
   private volatile long begunNanos = System.nanoTime();
   private volatile boolean isInterrupted;
+  private volatile boolean awaitsShare;
 
   private Runner(Path directory) {
     this.directory = directory;
+    this.share = new MachineShare(directory.resolve("machine.lock"));
   }
 
   static String currentClass() {
@@ -170,6 +173,9 @@ public final class Runner implements TestExecutionListener {
 
   /** Interrupts a test that takes too long, or that waits for an internal part of a broker. */
   private synchronized void watch() {
+    if (awaitsShare) {
+      return;
+    }
     TestIdentifier test = current;
     Duration age = Duration.ofNanos(System.nanoTime() - begunNanos);
     if (age.compareTo(HALT_AFTER) > 0) {
@@ -195,6 +201,7 @@ public final class Runner implements TestExecutionListener {
     current = test;
     begunNanos = System.nanoTime();
     isInterrupted = false;
+    awaitsShare = false;
     Thread.interrupted();
     output.reset();
     StandIn.reset();
@@ -202,6 +209,11 @@ public final class Runner implements TestExecutionListener {
 
   @Override
   public void executionStarted(TestIdentifier test) {
+    if (test.isTest()) {
+      awaitsShare = true;
+      Thread.interrupted();
+      share.take(methodOf(test));
+    }
     begin(test);
   }
 
@@ -216,14 +228,20 @@ public final class Runner implements TestExecutionListener {
     } else if (test.isTest() && result.getStatus() == TestExecutionResult.Status.SUCCESSFUL) {
       record(test, "PASS", null);
     }
+    if (test.isTest()) {
+      share.release();
+    }
     begin(null);
   }
 
+  private static String methodOf(TestIdentifier test) {
+    return test != null && test.getSource().orElse(null) instanceof MethodSource source
+        ? source.getMethodName()
+        : "*";
+  }
+
   private synchronized void record(TestIdentifier test, String outcome, Throwable failure) {
-    String method =
-        test != null && test.getSource().orElse(null) instanceof MethodSource source
-            ? source.getMethodName()
-            : "*";
+    String method = methodOf(test);
     String message =
         outcome.equals("INTERNALS")
             ? StandIn.internal()

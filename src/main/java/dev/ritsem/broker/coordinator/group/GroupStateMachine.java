@@ -158,6 +158,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       type.giveWay(request, output);
     }
     if (request instanceof ConsumerHeartbeat heartbeat && present == null) {
+      consumer.validate(heartbeat);
       simple.checkHeartbeat(heartbeat.memberId(), heartbeat.memberEpoch());
     }
     if (request instanceof ConsumerHeartbeat || request instanceof DescribeConsumerGroup) {

@@ -159,6 +159,15 @@ class WholeGroupTest {
   }
 
   @Test
+  void aMemberOfAGroupWithOnlyOffsetsMayJoinAgainIfItsHeartbeatIsValid() {
+    group.commit("", -1);
+
+    assertThat(group.consumerHeartbeat(MEMBER, 9).refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+    assertThat(group.consumerHeartbeat(MEMBER, "", 9).refusal())
+        .isEqualTo(ErrorCode.INVALID_REQUEST);
+  }
+
+  @Test
   void aClosedConnectionOfAMissingGroupHasNoEffect() {
     group.driver.tell(new MemberDisconnected("whole", MEMBER, "ada"));
     assertThat(group.driver.machine().isEmpty()).isTrue();

@@ -106,6 +106,13 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
   }
 
   @Override
+  public void validate(GroupRequest request) {
+    if (request instanceof ConsumerHeartbeat heartbeat) {
+      heartbeats.validate(heartbeat);
+    }
+  }
+
+  @Override
   public void handle(GroupRequest request, long nowMs, StateMachineOutput<GroupEvent> output) {
     decide(request, nowMs, output);
     heartbeats.processChanges(nowMs, output);

@@ -30,8 +30,12 @@ final class MemberHeartbeats {
     this.ids = ids;
   }
 
-  void handle(ConsumerHeartbeat heartbeat, long nowMs, StateMachineOutput<GroupEvent> output) {
+  void validate(ConsumerHeartbeat heartbeat) {
     HeartbeatChecks.check(heartbeat, settings.assignors());
+  }
+
+  void handle(ConsumerHeartbeat heartbeat, long nowMs, StateMachineOutput<GroupEvent> output) {
+    validate(heartbeat);
     if (!heartbeat.joins() && !core.state().isPresent()) {
       throw new WireException(
           ErrorCode.GROUP_ID_NOT_FOUND,

@@ -47,6 +47,13 @@ public interface GroupProtocol extends CommitValidator {
   /** The group's entry for ListGroups. Only called if it is present. */
   GroupListing listing();
 
+  /**
+   * Checks what does not depend on the group's state, as {@link #handle} does first.
+   *
+   * @throws WireException if the request is invalid in any group
+   */
+  default void validate(GroupRequest request) {}
+
   /** Handles a request of this protocol; others are a programming error. */
   void handle(GroupRequest request, long nowMs, StateMachineOutput<GroupEvent> output);
 

@@ -21,7 +21,19 @@ record Step(ApiKeys api, short version, JsonNode body, String user) {
    * separate one, because Kafka's responses to it differ from API to API.
    */
   String name() {
-    return api.messageType.name + (repeats(body) ? " (repeated)" : "");
+    return api.messageType.name + (repeats(body) || createsCollidingTopics() ? " (repeated)" : "");
+  }
+
+  /** Names that differ only in periods and underscores count as one name. */
+  private boolean createsCollidingTopics() {
+    JsonNode topics = body.path("topics");
+    return api == ApiKeys.CREATE_TOPICS
+        && topics
+                .valueStream()
+                .map(topic -> topic.path("name").asText().replace('.', '_'))
+                .distinct()
+                .count()
+            < topics.size();
   }
 
   private static boolean repeats(JsonNode node) {

@@ -19,46 +19,6 @@ final class GuideProgram {
   private static final Pattern ARTIFACT = Pattern.compile("`([\\w.]+):([\\w.-]+):([\\w.-]+)`");
   private static final Pattern JVM_OPTION = Pattern.compile("--add-opens=[\\w./=-]+");
 
-  private static final String POM =
-      """
-      <project xmlns="http://maven.apache.org/POM/4.0.0">
-        <modelVersion>4.0.0</modelVersion>
-        <groupId>dev.ritsem.external</groupId>
-        <artifactId>%s</artifactId>
-        <version>1</version>
-        <packaging>pom</packaging>
-        <dependencies>%s</dependencies>
-        <build>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-dependency-plugin</artifactId>
-              <version>3.11.0</version>
-            </plugin>
-          </plugins>
-        </build>
-      </project>
-      """;
-
-  private static final String DEPENDENCY =
-      """
-      <dependency>
-        <groupId>%s</groupId>
-        <artifactId>%s</artifactId>
-        <version>%s</version>
-      </dependency>
-      """;
-
-  /** For code that is no class of its own. */
-  private static final String CLASS =
-      """
-      public class Program {
-        public static void main(String[] arguments) throws Exception {
-      %s
-        }
-      }
-      """;
-
   private final String guide;
   private final String page;
   private final Path directory;
@@ -99,7 +59,7 @@ final class GuideProgram {
     boolean isClass = code.contains("public class ");
     String name = isClass ? code.replaceAll("(?s).*?public class (\\w+).*", "$1") : "Program";
     Path source = directory.resolve(name + ".java");
-    Files.writeString(source, source(packages, isClass ? code : CLASS.formatted(code)));
+    Files.writeString(source, source(packages, isClass ? code : inMainMethod(code)));
     int result =
         ToolProvider.getSystemJavaCompiler()
             .run(
@@ -147,15 +107,61 @@ final class GuideProgram {
             ARTIFACT
                 .matcher(page)
                 .results()
-                .map(jar -> DEPENDENCY.formatted(jar.group(1), jar.group(2), jar.group(3)))
+                .map(jar -> dependency(jar.group(1), jar.group(2), jar.group(3)))
                 .toList());
     assertThat(dependencies).as("jars of %s", guide).isNotEmpty();
-    String text = POM.formatted(name(), dependencies);
+    String text = project(name(), dependencies);
     Path pom = Checkout.root().resolve("target/external/" + name() + ".xml");
     if (!Files.exists(pom) || !Files.readString(pom).equals(text)) {
       Files.createDirectories(pom.getParent());
       Files.writeString(pom, text);
     }
     return pom;
+  }
+
+  private static String project(String artifactId, String dependencies) {
+    return """
+    <project xmlns="http://maven.apache.org/POM/4.0.0">
+      <modelVersion>4.0.0</modelVersion>
+      <groupId>dev.ritsem.external</groupId>
+      <artifactId>%s</artifactId>
+      <version>1</version>
+      <packaging>pom</packaging>
+      <dependencies>%s</dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.11.0</version>
+          </plugin>
+        </plugins>
+      </build>
+    </project>
+    """
+        .formatted(artifactId, dependencies);
+  }
+
+  private static String dependency(String groupId, String artifactId, String version) {
+    return """
+    <dependency>
+      <groupId>%s</groupId>
+      <artifactId>%s</artifactId>
+      <version>%s</version>
+    </dependency>
+    """
+        .formatted(groupId, artifactId, version);
+  }
+
+  /** For code that is no class of its own. */
+  private static String inMainMethod(String code) {
+    return """
+    public class Program {
+      public static void main(String[] arguments) throws Exception {
+    %s
+      }
+    }
+    """
+        .formatted(code);
   }
 }

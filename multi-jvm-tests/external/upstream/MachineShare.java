@@ -10,14 +10,18 @@ import java.util.regex.Pattern;
 
 /**
  * A test's share of the machine. The processes run more tests than there are processors, except
- * while a test runs that needs an answer within 100 ms: it has the machine to itself.
+ * while a test runs that depends on a short time: it has the machine to itself.
  */
 final class MachineShare {
-  /** These poll once for 100 ms, and expect a new topic or a refusal by then. */
+  /**
+   * The first ones poll once for 100 ms, and expect a new topic or a refusal by then. The last
+   * stops a broker while a consumer waits a second to join its group.
+   */
   private static final Pattern ALONE =
       Pattern.compile(
           "test(Classic|Async)ConsumerListTopics"
-              + "|testNoDescribeProduceOrConsumeWithoutTopicDescribeAcl");
+              + "|testNoDescribeProduceOrConsumeWithoutTopicDescribeAcl"
+              + "|testDescribeConsumerGroupWithoutLeaders");
 
   /** The byte that a test locks while it waits, so that later ones cannot overtake it. */
   private static final int ENTRANCE = 0;

@@ -154,6 +154,11 @@ final class UpstreamNode implements StartObserver, Feature {
       settings.putAll(
           Map.of("log.cleaner.backoff.ms", "300", "log.retention.check.interval.ms", "300"));
     }
+    if (Runner.currentClass().endsWith(".DescribeConsumerGroupTest")) {
+      // A test stops a broker during the second for which Kafka lets a new group wait. Ritsem ends
+      // the wait of a single member after a third of this time.
+      settings.put("group.initial.rebalance.delay.ms", "3000");
+    }
     return RunningNode.start(
             NodeSettings.of(settings), ConfigFactory.empty(), SystemResources.REAL, this)
         .toCompletableFuture()

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One thread of a user who has all permissions on the names that begin with {@link #PREFIX}, and no
- * others unless the test {@linkplain Victim#grantClusterAction grants one}.
+ * others unless the test {@linkplain Victim#grantOnCluster grants one}.
  */
 final class Attacker {
   static final String USER = "mallory";

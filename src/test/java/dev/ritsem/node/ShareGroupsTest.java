@@ -416,6 +416,17 @@ class ShareGroupsTest {
     }
 
     awaitEmpty("administered-group");
+    // With -1, the group's settings decide again where it begins.
+    admin.alterShareGroupOffsets("administered-group", Map.of(partition, -1L)).all().get();
+    assertThat(
+            admin
+                .listShareGroupOffsets(
+                    Map.of("administered-group", new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo("administered-group")
+                .get()
+                .get(partition))
+        .isNull();
+
     admin.deleteShareGroups(List.of("administered-group")).all().get();
     assertThat(admin.listGroups().all().get())
         .extracting(GroupListing::groupId)

@@ -7,6 +7,7 @@ import dev.ritsem.broker.coordinator.group.record.ShareGroupEvent.TopicPartition
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ResetShareState;
 import dev.ritsem.broker.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.broker.coordinator.share.SharePartitionKey;
+import dev.ritsem.broker.coordinator.share.ShareState;
 import dev.ritsem.broker.metadata.topic.TopicImage;
 import dev.ritsem.broker.server.Reply;
 import dev.ritsem.broker.server.RequestContext;
@@ -96,7 +97,7 @@ public final class AlterShareGroupOffsetsHandler
             .add(partition.partitionIndex());
         SharePartitionKey key =
             new SharePartitionKey(request.groupId(), image.id(), partition.partitionIndex());
-        offsets.put(key, Math.max(0, partition.startOffset()));
+        offsets.put(key, Math.max(ShareState.NO_OFFSET, partition.startOffset()));
         answers.put(key, part);
       }
     }
